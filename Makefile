@@ -18,8 +18,8 @@ start:  ## open the course in JupyterLab
 install::  ## install all packages into the virtual environment
 	@$(PYTHON) start.py --install
 
-clean:  ## remove the environments and tool caches
-	rm -rf $(VENV) .venv-3.* .pythons .mypy_cache .pytest_cache .ruff_cache .hypothesis .import_linter_cache
+clean:  ## remove the environment and tool caches
+	rm -rf $(VENV) .mypy_cache .pytest_cache .ruff_cache .hypothesis .import_linter_cache
 	rm -rf workbench/build workbench/node_modules
 
 # Targets for instructors and maintainers. The student bundle does not include this file.

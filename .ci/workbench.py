@@ -44,7 +44,7 @@ def has_text(path: Path, text: str) -> bool:
 def run(name: str, *arguments: str | Path) -> None:
     program = shutil.which(name)
     if not program:
-        sys.exit(f"Cannot find {name}. Install Node.js with npm, and run: make install workbench")
+        sys.exit(f"Cannot find {name}. Install Node.js 26 (https://nodejs.org), and run: make install workbench")
     if subprocess.run([program, *arguments], cwd=SOURCE, check=False).returncode:
         sys.exit("The extension was not rebuilt.")
 

@@ -5,8 +5,6 @@ does not clear it (CPython issue 148594). The next read that finds no data, on a
 `BrokenPipeError`. A scheduler would therefore drop healthy workers and clients whenever a peer disconnects.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from contextlib import suppress

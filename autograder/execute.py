@@ -1,19 +1,21 @@
 """The execute phase, a pure function of a job. It runs student code in sandboxes and writes nothing outside them."""
 
-from __future__ import annotations
-
 import threading
 import time
-from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+lazy from nbformat import NotebookNode
 
 from autograder.jobs import Isolation, Job, Limits, Question, QuestionGrade, Result, without_verdicts
+from autograder.judge.cell_code import examine
 from autograder.judge_process import JobLost, JudgeProcess
 
-if TYPE_CHECKING:  # Workers only forward jobs, so nbformat is imported only in the judge's process.
-    from nbformat import NotebookNode
-
 TIMEOUT_MARGIN = 60.0  # Extra seconds, so that the inner timeouts, which give better explanations, expire first.
+REFERENCE_ADVICE = (
+    "A student's correct solution would fare the same. If the cell's last value is not its result, end the cell with "
+    'an assert statement. See "How a test is scored" in docs/instructors/assert-tests.md.'
+)
 
 _judges = threading.local()  # A judge process handles one job at a time, so each thread needs its own.
 
@@ -39,6 +41,26 @@ def execute(job: Job) -> Result:
         grades = tuple(without_verdicts(question, None, str(lost)) for question in job.questions)
         result = Result(job.student, job.lab, job.notebook, grades, (str(lost),), time.monotonic() - started)
     return result
+
+
+def try_reference(job: Job) -> Iterator[tuple[str, str]]:
+    """Run the job of a reference solution, and yield each ordinary test that loses points, with the reason and advice.
+
+    Raises:
+        NoSandbox: This machine cannot provide the isolation that the job requires.
+    """
+    code = [examine(test.source) for test in job.tests]
+    # Plain assertions mean the same in the instructor's own notebook as in grading, so they do not justify the wait.
+    if all(test.ends_with_assertion and not test.uses_runner for test in code):
+        return
+    tests = tuple(question for question in job.questions if question.is_test)
+    try:
+        result = execute(replace(job, questions=tests, alone=True))
+    finally:
+        close_judge_process()
+    for grade in result.grades:
+        if grade.points != grade.max_points:
+            yield grade.grade_id, f"{grade.reason} {REFERENCE_ADVICE}"
 
 
 def judge_notebook(

@@ -6,12 +6,18 @@ The ds101-instructor wheel has a copy of the chapters, labs and solutions in a s
 the repository's root. In a clone, the material is the root itself.
 """
 
-from __future__ import annotations
-
+import sys
 from pathlib import Path
 
 REINSTALL = "Install both with one pip command, from the same wheels or git URL. Neither is on PyPI."
 MISSING = f"ds101-instructor needs the ds101 package, which is not installed. {REINSTALL}"
+
+# An editable installation keeps its Python when the clone is upgraded, and the other modules use newer syntax.
+if sys.version_info < (3, 15):
+    raise SystemExit(
+        f"The grader needs Python 3.15, but this is Python {sys.version_info[0]}.{sys.version_info[1]}. "
+        "Install Python 3.15, and use it to run `start.py --install` or to install ds101 again."
+    )
 
 try:
     import ds101

@@ -10,8 +10,6 @@ messages are pickled. In bubblewrap, the process first sends a plain string that
 which is empty if it can.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import os
@@ -83,7 +81,7 @@ class JudgeProcess:
         except TimeoutError:
             self.close()
             raise JobLost(f"Grading did not finish within {timeout:g} s and was stopped.") from None
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self.close()
             raise JobLost("The grading process was killed. The machine may have run out of memory.") from None
         returned, value = pickle.loads(reply)

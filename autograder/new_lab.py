@@ -1,7 +1,5 @@
 """`ds101 new-lab`: create a small working lab in the instructor's own folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from importlib import invalidate_caches

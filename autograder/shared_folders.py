@@ -1,7 +1,5 @@
 """The folders whose files can reach students, and which therefore must not hold answer keys or hidden tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -9,6 +7,7 @@ from pathlib import Path
 from autograder.bundle_folders import is_in_bundle
 from autograder.installation import LIBRARY
 from ds101.labs import own_labs
+lazy from autograder.grading.course import CourseError, open_course
 
 RELEASED_FOLDERS = ("course", "ds101", "labs")
 # Files in these folders reach students too. The last five are nbgrader's, with its default names and ours.
@@ -34,8 +33,6 @@ def _shared_folders(folder: Path) -> Iterator[Path]:
 
 
 def _configured_folders(root: Path) -> Iterator[Path]:
-    from autograder.grading.course import CourseError, open_course  # Importing nbgrader takes a second.
-
     with suppress(CourseError):  # An exam needs nothing else from the configuration.
         course = open_course(root)
         yield from map(course.folder, ("source", "release", "feedback"))

@@ -1,7 +1,5 @@
 """The hooks with which Hatchling builds the ds101-instructor wheel. Nothing else imports this module."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from fnmatch import fnmatch

@@ -16,8 +16,6 @@ A goal is the speed that ds101 aims for, and missing one fails no run. A number 
 - Submissions graded per minute: at least 5.
 """
 
-from __future__ import annotations
-
 from benchmarks import (
     draw,
     explorer,

@@ -7,8 +7,6 @@ raises an exception. A trial that is abandoned for its traffic does not count.
 The command prints the bugs that the adversary misses. The lab's other stages find them.
 """
 
-from __future__ import annotations
-
 import sys
 
 from autograder.mutants import Mutant, mutants_of, parts_of
@@ -17,9 +15,9 @@ from ds101.gc_pause import gc_paused
 from ds101.introspection.code_transfer import KnownReferences, assuming_unchanged_code
 from ds101.labs.lab13.analysis.checks import check_history
 from ds101.labs.lab13.stages import COMPACT_ADVERSARY, STORE_ADVERSARY
-from ds101.labs.solution_rules.any_design import accepting_any_design
 from ds101.labs.specification import Effort
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
+from ds101.model.mode import LAB_MODE
 from ds101.trials import Run, available
 from ds101.trials.handler_errors import has_handler_error
 from ds101.verdict import Verdict
@@ -59,7 +57,7 @@ def main() -> int:
     mutants = [mutant for mutant in mutants_of("lab13") if mutant.name not in LEFT_OUT]
     shares = []
     for seed in map(int, sys.argv[1:] or ["1"]):
-        with accepting_any_design():
+        with LAB_MODE.applied():
             missed = [mutant.name for mutant in mutants if not is_caught(mutant, seed)]
         caught = len(mutants) - len(missed)
         shares.append(caught / len(mutants))

@@ -6,8 +6,6 @@ does, on small tuples, sets and function calls, so it gets faster or slower with
 The search visits 100,000 tuples, and comparisons with it use CPU time.
 """
 
-from __future__ import annotations
-
 import gc
 from collections import deque
 from collections.abc import Callable

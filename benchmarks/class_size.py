@@ -4,8 +4,6 @@ Every submission is correct, so all checks run. Memory is the proportional set s
 summed over all processes including the sandboxes, and sampled every two seconds.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import time

@@ -8,8 +8,6 @@ times worse than the figure from which it was set. Limits in seconds leave more 
 ratios.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from statistics import median

@@ -4,8 +4,6 @@ Folding and truncation are turned off, so every message is laid out and painted.
 search in `benchmarks.baseline`.
 """
 
-from __future__ import annotations
-
 import random
 from functools import partial
 

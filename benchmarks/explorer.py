@@ -8,8 +8,6 @@ Symmetry reduction is measured on Paxos with three interchangeable acceptors and
 same search without `symmetry=`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import resource

@@ -4,8 +4,6 @@ Each measurement lasts from the click to the result, in a new Chromium with an e
 latency of 20 ms.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import threading

@@ -9,8 +9,6 @@ the cost of the sandboxes and a CPU-bound lab. `--picture FILE` plots throughput
 submissions, without multiplying its startup time.
 """
 
-from __future__ import annotations
-
 import argparse
 import compileall
 import os

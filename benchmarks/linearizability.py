@@ -8,8 +8,6 @@ a valid one with a single read made stale. Times are compared with the search in
 Each figure is for the slowest of five valid and five broken histories.
 """
 
-from __future__ import annotations
-
 import argparse
 import heapq
 import random

@@ -3,8 +3,6 @@
 The first figure varies enough to exceed its limit on a virtual machine, so repeat a run that fails.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from benchmarks.baseline import against_baseline, cpu_milliseconds

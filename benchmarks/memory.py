@@ -6,8 +6,6 @@ is that neither the coordinator nor all processes together need noticeably more 
 By default, the classes have 20 and 500 students. The run fails if the larger one needs over 10% more memory.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 from contextlib import suppress

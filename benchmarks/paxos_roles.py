@@ -1,7 +1,5 @@
 """Single-decree Paxos with separate proposers and acceptors, so that the acceptors are interchangeable."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from ds101 import Node, on

@@ -9,8 +9,6 @@ The sample has two counterexamples from each of lab01 to lab13, and the count in
 The length has no limit, because a card lists the whole handler of its event.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from math import ceil
 from random import Random

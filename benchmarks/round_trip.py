@@ -4,8 +4,6 @@ It is measured between two nodes, and for a `call` from the main program. The pe
 echoes bytes. Only one request is in flight at a time, and the median is reported.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from statistics import median

@@ -11,8 +11,6 @@ write unique values to 25 keys each, and the leader is killed every minute and r
   previous value. The panel must report that read, and nothing before it.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """A SimPy version of the election in `tests/support/election.py`, with the same timers, messages and links."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from dataclasses import dataclass, field
 from random import Random
@@ -34,7 +32,7 @@ class Links:
         self.inboxes[to].put(message)
 
 
-def node(number: int, links: Links) -> Generator[simpy.Event, Any, None]:
+def node(number: int, links: Links) -> Generator[simpy.Event, Any]:
     """Run one node, which waits for a message or its timer, whichever comes first."""
     env, random, inbox, n = links.env, links.random, links.inboxes[number], len(links.inboxes)
     term, voted_for, role, votes = 0, -1, "follower", set[int]()

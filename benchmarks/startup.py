@@ -7,8 +7,6 @@ because spawn imports the main module again in each child.
 A first start includes launching the supervisor process, which has to import the library.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from time import perf_counter

@@ -5,8 +5,6 @@ uses `send_json` and `recv_json`. ds101 also validates and numbers each message,
 the message in the trace at both ends. A second row, without a limit, shows pyzmq sending raw bytes.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

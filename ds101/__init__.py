@@ -59,75 +59,45 @@ Commands and infrastructure:
 ds101 includes a pytest plugin. The marker PYTEST_DONT_REWRITE keeps pytest from warning if ds101 was imported first.
 """
 
+import sys
 from typing import TYPE_CHECKING
+
+# An editable installation keeps its Python when the folder is upgraded. 3.14 is accepted for the website's Pyodide.
+if sys.version_info < (3, 14):  # noqa: UP036
+    raise ImportError(
+        f"ds101 needs Python 3.15, but this is Python {sys.version_info[0]}.{sys.version_info[1]}. "
+        "Install Python 3.15, and use it to run start.py or to install ds101 again."
+    )
 
 from ds101.lazy import lazy_imports
 from ds101.output.console import use_fallbacks as _use_fallbacks
 
 if TYPE_CHECKING:
-    from ds101.cluster.cluster import Cluster
-    from ds101.errors import Ds101Error, Mistake, NodeError, Timeout, Unreachable
-    from ds101.explorer import explore, replay
-    from ds101.history import Call, History
-    from ds101.model.messages import Message, Timer
-    from ds101.model.node import Node, on
-    from ds101.processes import spawn
-    from ds101.proxy import Proxy
-    from ds101.puzzles import puzzle
-    from ds101.simulation import Simulation
-    from ds101.trace import Trace
-    from ds101.verdict import Verdict
+    from ds101.cluster.cluster import Cluster as Cluster
+    from ds101.errors import Ds101Error as Ds101Error
+    from ds101.errors import Mistake as Mistake
+    from ds101.errors import NodeError as NodeError
+    from ds101.errors import Timeout as Timeout
+    from ds101.errors import Unreachable as Unreachable
+    from ds101.explorer import explore as explore
+    from ds101.explorer import replay as replay
+    from ds101.history import Call as Call
+    from ds101.history import History as History
+    from ds101.model.messages import Message as Message
+    from ds101.model.messages import Timer as Timer
+    from ds101.model.node import Node as Node
+    from ds101.model.node import on as on
+    from ds101.processes import spawn as spawn
+    from ds101.proxy import Proxy as Proxy
+    from ds101.puzzles import puzzle as puzzle
+    from ds101.simulation import Simulation as Simulation
+    from ds101.trace import Trace as Trace
+    from ds101.verdict import Verdict as Verdict
 
-__version__ = "2.0.0"
-__all__ = [
-    "Call",
-    "Cluster",
-    "Ds101Error",
-    "History",
-    "Message",
-    "Mistake",
-    "Node",
-    "NodeError",
-    "Proxy",
-    "Simulation",
-    "Timeout",
-    "Timer",
-    "Trace",
-    "Unreachable",
-    "Verdict",
-    "explore",
-    "on",
-    "puzzle",
-    "replay",
-    "spawn",
-]
+__version__ = "2.1.0.dev0"
 
 # Reports contain symbols such as arrows, which would make `print` raise in a script whose output is redirected.
 _use_fallbacks(in_unicode=False)
 
 # Each module is imported on first use, so that a process loads only the ones that it needs.
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        "Call": "history",
-        "Cluster": "cluster.cluster",
-        "Ds101Error": "errors",
-        "History": "history",
-        "Message": "model.messages",
-        "Mistake": "errors",
-        "Node": "model.node",
-        "NodeError": "errors",
-        "Proxy": "proxy",
-        "Simulation": "simulation",
-        "Timeout": "errors",
-        "Timer": "model.messages",
-        "Trace": "trace",
-        "Unreachable": "errors",
-        "Verdict": "verdict",
-        "explore": "explorer",
-        "on": "model.node",
-        "puzzle": "puzzles",
-        "replay": "explorer",
-        "spawn": "processes",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

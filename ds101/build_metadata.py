@@ -1,7 +1,5 @@
 """What the build records about a notebook's generated text and predictions, so that no reader depends on wording."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple, TypedDict
 

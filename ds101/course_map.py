@@ -7,8 +7,6 @@ The notebooks' headers and "next" links, the course table, the website's menu an
 ('lab01', 'lab01', '2.5 hours', 'labs/lab01-framing/lab01-framing.ipynb')
 """
 
-from __future__ import annotations
-
 import math
 import re
 import tomllib
@@ -25,6 +23,7 @@ from ds101.errors import NotebookError
 FILE = "course/map.toml"
 GLOSSARY_PAGE = "course/glossary.md"
 SLOW_PACE = 4 / 3  # Reading and writing code at half the assumed speed adds about a third to the time.
+NUMBER_WORDS = dict(enumerate(("two", "three", "four", "five", "six", "seven", "eight"), start=2))
 NAME = re.compile(r"(lab)?\d\d-[\w-]+")
 CHAPTER_FILES = ("course/[0-9][0-9]-*.ipynb", "course/source/[0-9][0-9]-*.md")
 # The built-in chapters that came after release 1.0, when an instructor may already have used their numbers.
@@ -168,8 +167,12 @@ def afternoon_path(units: Mapping[str, Unit]) -> list[tuple[Unit, Stop]]:
 
 
 def afternoon_duration(units: Mapping[str, Unit]) -> str:
-    """Return the estimated time for the afternoon path, such as `3 hours`."""
-    return _duration(sum(stop.minutes for _, stop in afternoon_path(units)))
+    """Return the time for the afternoon path at the estimated pace and a slow one, such as `three to four hours`."""
+    minutes = sum(stop.minutes for _, stop in afternoon_path(units))
+    if minutes < 90:
+        return f"about {_duration(minutes)}"
+    hours = round(minutes / 60)
+    return " to ".join(NUMBER_WORDS.get(end, str(end)) for end in (hours, math.ceil(hours * SLOW_PACE))) + " hours"
 
 
 def unit_after_path(unfinished: Sequence[Unit]) -> Unit | None:

@@ -7,8 +7,6 @@ ds101, so they would not help.
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum, auto
@@ -25,6 +23,7 @@ class CrashKind(StrEnum):
     MISTAKE = auto()
     NOT_YET = auto()
     STUCK = auto()
+    TOO_MUCH_DATA = auto()
     NO_HANDLER = auto()
     ILL_TYPED = auto()
     PROTOCOL_VIOLATION = auto()
@@ -143,7 +142,13 @@ class HandlerStuck(HandlerTimeout):
     message = f"a handler had not returned after {HANDLER_TIMEOUT:g} s, so it is probably stuck in an infinite loop"
 
     def __str__(self) -> str:
-        return self.message
+        return super().__str__() or self.message
+
+
+class TooMuchData(HandlerStuck):
+    """A check has interrupted a handler whose data grew beyond a limit."""
+
+    crash_kind = CrashKind.TOO_MUCH_DATA
 
 
 class ClosedError(Ds101Error, RuntimeError):

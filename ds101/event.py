@@ -6,8 +6,6 @@
 ['send', 'deliver']
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

@@ -15,8 +15,6 @@ pixels and the player in rows. They expect the events in the order of a trace, a
 [(<0.1000s send Ping n1 → n2>, <0.3000s drop Ping n1 → n2>)]
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from math import inf

@@ -1,7 +1,5 @@
 """Pausing Python's garbage collector while many long-lived objects are created."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from contextlib import contextmanager

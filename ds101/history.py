@@ -7,8 +7,6 @@ certainly had no effect, or as "info" if its outcome is unknown.
 History(1 operation: 1 ok)
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The environment in which the library runs: a terminal, a Jupyter kernel, or a browser (see `ds101.browser`)."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import Any

@@ -5,8 +5,6 @@ line. A result that can explain a failure has a method `__ds101_failure__`, whic
 pytest loads this module through an entry point, so it imports nothing else from ds101.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Generator, Iterator
 from contextlib import suppress
@@ -18,7 +16,7 @@ TEMPORARY_PREFIX = "@py_assert"  # pytest keeps the value of each part of an ass
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any]:
     """Add a section to the report of a failed assertion for each ds101 result in it."""
     report = (yield).get_result()
     if call.excinfo is None or not call.excinfo.errisinstance(AssertionError):

@@ -7,8 +7,6 @@ The line may only use names that the user's session has, so it imports or spells
 "from ds101 import Call, replay; replay('a.invoke', clients={'a': [Call(node='n1', request=7)]})"
 """
 
-from __future__ import annotations
-
 import dataclasses
 import math
 import sys

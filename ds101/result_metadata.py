@@ -1,7 +1,5 @@
 """What a saved output records about its result, so that no reader depends on the wording."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from typing import Any
@@ -60,5 +58,5 @@ def execution_count(cell: Mapping[str, Any]) -> int:
 def _recorded(cell: Mapping[str, Any], key: str) -> list[Any]:
     try:
         return [output["metadata"][key] for output in cell.get("outputs", ()) if key in output.get("metadata", {})]
-    except (TypeError, AttributeError):  # A malformed cell must not hide the results of the others.
+    except TypeError, AttributeError:  # A malformed cell must not hide the results of the others.
         return []

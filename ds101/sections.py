@@ -3,11 +3,9 @@
 Sections are found by their headings, which also works in a copy that a student has kept from an earlier release.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ds101.course_map import Stop, Unit
 
@@ -18,14 +16,14 @@ FENCE_OR_HEADING = re.compile(r"^(`{3,}|~{3,})(?s:.*?)^\1|^(?P<level>#{1,6}) +(?
 # Chapter 11 had its stop near its end until release 1.3.0. These are the stop's headings then and now.
 FORMER_LAST_STOP = ("Making the decision", "Your turn: survive a partition")
 LAST_STOP = ("Making the decision", "One process against four")
-# The headings before which stops end, and those before which they ended until release 1.5.0.
+# The headings before which stops end, and those before which they ended until release 1.5.0 or 2.0.0.
 FORMER_ENDS = {
     "System models": "The election on a slow network",
     "Your turn: improve the desk": "A rush order",
     "Your turn: close the gap": "One at a time",
+    "When a replica crashes": "In real systems",
+    "One at a time": "Your turn: close the gap",
 }
-
-Cell = TypeVar("Cell", bound=Mapping[str, Any])
 
 
 class Position(NamedTuple):
@@ -43,7 +41,7 @@ class Heading(NamedTuple):
     position: Position
 
 
-def headings(cells: Sequence[Cell]) -> Iterator[Heading]:
+def headings[Cell: Mapping[str, Any]](cells: Sequence[Cell]) -> Iterator[Heading]:
     """Yield the headings of a notebook in order."""
     for index, cell in enumerate(cells):
         if cell["cell_type"] == "markdown":
@@ -52,7 +50,7 @@ def headings(cells: Sequence[Cell]) -> Iterator[Heading]:
                     yield Heading(match["title"].strip(), len(match["level"]), Position(index, match.start()))
 
 
-def located(cells: Sequence[Cell], stop: Stop) -> Stop:
+def located[Cell: Mapping[str, Any]](cells: Sequence[Cell], stop: Stop) -> Stop:
     """Return a stop as this copy of its chapter has it, because the copy and the map may be from different releases."""
     positions = {heading.title: heading.position for heading in headings(cells)}
     decision, experiment = map(positions.get, LAST_STOP)
@@ -67,12 +65,12 @@ def located(cells: Sequence[Cell], stop: Stop) -> Stop:
     return stop
 
 
-def _follows_note(cells: Sequence[Cell], position: Position) -> bool:
+def _follows_note[Cell: Mapping[str, Any]](cells: Sequence[Cell], position: Position) -> bool:
     """Return whether the cell above a position tells the reader that a stop ends there."""
     return NOTE_TAG in cells[position.cell - 1].get("metadata", {}).get("tags", ())
 
 
-def bounds(cells: Sequence[Cell], stop: Stop) -> tuple[Position, Position]:
+def bounds[Cell: Mapping[str, Any]](cells: Sequence[Cell], stop: Stop) -> tuple[Position, Position]:
     """Return where a stop begins and ends. If an edit has removed a heading, the chapter's edge takes its place."""
     outline = list(headings(cells))
     start = next((heading.position for heading in outline if heading.title == stop.start != ""), Position(0))
@@ -80,7 +78,9 @@ def bounds(cells: Sequence[Cell], stop: Stop) -> tuple[Position, Position]:
     return start, next((end for end in ends if end > start), Position(len(cells)))
 
 
-def required_code(cells: Sequence[Cell], unit: Unit | None, stop: Stop | None = None) -> list[Cell]:
+def required_code[Cell: Mapping[str, Any]](
+    cells: Sequence[Cell], unit: Unit | None, stop: Stop | None = None
+) -> list[Cell]:
     """Return the code cells of a chapter, or of one of its stops, except for those in optional sections."""
     start, end = bounds(cells, stop) if stop else (Position(0), Position(len(cells)))
     indexes = set(range(start.cell, end.cell))
@@ -89,7 +89,9 @@ def required_code(cells: Sequence[Cell], unit: Unit | None, stop: Stop | None = 
     return [cells[index] for index in sorted(indexes) if cells[index]["cell_type"] == "code"]
 
 
-def first_unread(cells: Sequence[Cell], unit: Unit | None, finished: Iterable[Stop], pending: Sequence[Cell]) -> str:
+def first_unread[Cell: Mapping[str, Any]](
+    cells: Sequence[Cell], unit: Unit | None, finished: Iterable[Stop], pending: Sequence[Cell]
+) -> str:
     """Return the heading at which a student continues a chapter, or "" for its top.
 
     Args:
@@ -116,7 +118,9 @@ def first_unread(cells: Sequence[Cell], unit: Unit | None, finished: Iterable[St
     return unread[0].title if unread else ""
 
 
-def optional_bounds(cells: Sequence[Cell], unit: Unit | None) -> Iterator[tuple[Position, Position]]:
+def optional_bounds[Cell: Mapping[str, Any]](
+    cells: Sequence[Cell], unit: Unit | None
+) -> Iterator[tuple[Position, Position]]:
     """Yield where each optional section begins and ends. A section includes its subsections."""
     listed = unit.optional_sections if unit else ()
     outline = list(headings(cells))

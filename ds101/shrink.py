@@ -8,16 +8,10 @@
 ['b', 'e']
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeVar
-
-Failure = TypeVar("Failure")
-Part = TypeVar("Part")
 
 
-def shrink(
+def shrink[Failure](
     failing: Failure,
     smaller: Callable[[Failure], Iterable[Failure]],
     fails: Callable[[Failure], bool],
@@ -44,7 +38,7 @@ def shrink(
         failing = candidate
 
 
-def shrink_sequence(
+def shrink_sequence[Part, Failure](
     parts: Sequence[Part], attempt: Callable[[Sequence[Part]], tuple[Failure, Sequence[Part]] | None]
 ) -> Failure | None:
     """Minimize a failing sequence by delta debugging.

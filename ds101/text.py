@@ -4,8 +4,6 @@
 ('3 nodes', "Greet(name='Ada')")
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence

@@ -14,8 +14,6 @@ Trace(2 events, n1 n2)
 Verdict.HOLDS
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -25,11 +23,12 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
+from ds101.atomic_write import save_file
 from ds101.errors import Mistake
 from ds101.event import KINDS, OUTCOMES, Event, base_name, by_number, in_causal_order, listed, number_steps, own_lane
 from ds101.model.arguments import check_options, check_seconds
-from ds101.model.attribute_names import unused_names_allowed
 from ds101.model.known_names import PARTICIPANT, KnownNames, attribute_list, type_name, unknown_name
+from ds101.model.mode import current_mode
 from ds101.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -152,7 +151,7 @@ class Trace(Sequence[Event]):
         if not known.complete and not known.nodes:  # Loose events say nothing about the types of their protocol.
             valid_types += tuple(kind for kind in types or () if isinstance(kind, str))
         names = None if types is None else {type_name(kind, valid_types) for kind in types}
-        if not self.cut and not unused_names_allowed():
+        if not self.cut and current_mode().checks_names:
             for kind in types or ():
                 known.check_exact_type(kind)
         _check_window(after, before)
@@ -291,7 +290,7 @@ class Trace(Sequence[Event]):
             "known": self.known,
             "events": self.events,
         }
-        Path(path).write_bytes(msgspec.json.format(msgspec.json.encode(content), indent=1))
+        save_file(path, msgspec.json.format(msgspec.json.encode(content), indent=1))
 
     def digest(self) -> str:
         """Return a hash that is equal for two traces if and only if they are equal, event by event."""
@@ -365,7 +364,7 @@ class Trace(Sequence[Event]):
         check_options(options, spacetime)
         return as_html(self, **options)
 
-    def show(self, **options: Any) -> Picture:
+    def show(self, **options: Any) -> "Picture":
         """Display part of the trace. For example, `trace.show(last=5)` shows the last five messages.
 
         Args:
@@ -385,7 +384,7 @@ class Trace(Sequence[Event]):
         slow: float | None = None,
         after: float | None = None,
         before: float | None = None,
-    ) -> Player:
+    ) -> "Player":
         """Display the run as an animation with a time slider.
 
         Args:

@@ -8,8 +8,6 @@ Traceback (most recent call last):
 ds101.errors.Inconclusive: Inconclusive is neither true nor false. Compare it with Verdict.HOLDS or Verdict.BROKEN.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ds101.errors import Inconclusive

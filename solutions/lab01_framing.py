@@ -414,7 +414,7 @@ def serve(listener: socket.socket, timeout: float) -> None:
         with connection:
             try:
                 echo(connection, timeout)
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 pass  # One client's failure must not stop the server.
 
 

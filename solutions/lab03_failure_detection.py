@@ -260,8 +260,8 @@ operate("lab03", FixedDetector)
 #
 # - *Eventual accuracy.* After *k* false suspicions of a peer, wait for a silence of at least `TIMEOUT + k * PERIOD`
 #   before you suspect it again. Every suspicion that ends with a heartbeat counts as false, even if the peer really
-#   crashed and restarted, because you cannot tell the difference. The timeout has no upper limit, so it eventually
-#   exceeds any bound on the silences. The checks may miss a high limit, or a timeout that declines very slowly.
+#   crashed and restarted, because you cannot tell the difference. The timeout has no upper limit. The checks may miss
+#   a very slow decline, or a limit above 150 rounds (30 if you count rounds instead of seconds).
 # - *Bounded detection time.* Suspect a peer when its silence reaches `TIMEOUT` plus three times *that peer's* longest
 #   earlier silence, or sooner. You may again be two rounds late. The longest earlier silence is zero until the peer's
 #   first heartbeat arrives. That heartbeat ends the first silence, which began at your own start and not at time zero.

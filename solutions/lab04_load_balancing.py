@@ -452,11 +452,11 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # *Exponential backoff with jitter.* After attempt *k*, the limit of the wait is
 # `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))`. Draw each wait at random from a range that ends at that limit and
-# covers at least a tenth of it. The usual choices are *equal jitter*, which begins at half of the limit, and *full
-# jitter*, which begins at zero. Decorrelated jitter exceeds the limit. If a timeout is late or early, the wait counts
-# from the moment when you set a timer that has the request's `id`, such as `Retry`. When the wait is over, choose a
-# backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy at that moment, reply
-# with `Failed`.
+# covers at least a tenth of it. The check may miss a range that is a little too low or narrow. *Equal jitter* begins at
+# half of the limit, and *full jitter* begins at zero. Decorrelated jitter exceeds the limit. If a timeout is late or
+# early, the wait counts from the moment when you set a timer that has the request's `id`, such as `Retry`. When the wait
+# is over, choose a backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy at
+# that moment, reply with `Failed`.
 #
 # *Recovery from a retry storm.* Two backends need 200 ms per request, and six requests arrive per second, so they are
 # 60% busy. Then both stall for 3 s: they answer pings and add requests to their queues, but begin no work. Every
@@ -560,10 +560,10 @@ check("lab04", Retrying, seed=seed, size=size)
 #   may either use or skip a backend that is in between.
 # - *Balanced key distribution.* The check requests 300 keys while three of eight backends are up, starts a fourth, and
 #   requests them again. Both times, each of the *h* healthy backends must get between a third of 300 / *h* keys and
-#   twice 300 / *h*. Rendezvous hashing achieves this, and so does a ring with at least 100 points per backend.
+#   twice 300 / *h*. The check repeats this with the other four. Rendezvous hashing passes, as does a ring with at
+#   least 100 points per backend.
 #
 # The choice may depend only on the key and the healthy backends, which rules out consistent hashing with bounded loads.
-#
 # In this task, the balancer may crash and restart. It may forget its unanswered requests, but minimal disruption must
 # hold across the restart.
 # </details>

@@ -417,8 +417,8 @@ check("lab06", LockService, seed=seed, size=size)
 # The holder must therefore not back off, renew less often while it has the lease, or queue a `Save` until it gets the
 # lock.
 #
-# Then they run your store, your lock service and up to four holders together, in simulations with injected faults and
-# as five real processes:
+# Then they run your store, your lock service and up to four holders together, with moderate settings, in simulations
+# with injected faults and as five real processes:
 #
 # - *End-to-end fencing.* Once the store has accepted a write from one turn, it accepts none from an earlier turn. No
 #   two nodes write with the same token.

@@ -368,8 +368,8 @@ check("lab07", Worker, seed=seed, size=size)
 # - *Phase ordering.* The coordinator assigns no reduce task until every map task is done, and it sends `Finished` only
 #   when every reduce task is done.
 # - *Parallel speedup.* Without faults, four workers complete the job in less than half the time that one worker needs.
-#   The job has at least seven map tasks and five reduce tasks, and a worker needs `0.4 * TASK_TIMEOUT` for each, one at
-#   a time. Within this limit, you may run as many backup tasks as you like.
+#   The job has at least seven map tasks and five reduce tasks, and a timeout of at least 0.5 seconds. A worker needs
+#   `0.4 * TASK_TIMEOUT` for each task, one at a time. Within this limit, you may run any number of backup tasks.
 # - *Straggler tolerance.* As long as one worker keeps working, every client that sends `Wait` receives `Finished`,
 #   including a client that asks after the job is complete. The deadline is `2 * TASK_TIMEOUT * (tasks + workers)`
 #   seconds, where `tasks` counts the tasks of both phases. It runs from the start of the job or, if there are faults,

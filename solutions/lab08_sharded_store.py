@@ -266,8 +266,7 @@ check("lab08", Controller, seed=seed, size=size)
 #   `Refused`, and only then sends the next one. It may repeat its latest request even after the reply, and it may give
 #   up in the middle of a request and never return. A delayed duplicate of an earlier request must not be executed
 #   again, but it does not matter whether or how you reply to it.
-# - An `Update` names at least one account. The checks never send one with empty `amounts`, so you may handle that case
-#   in any way or not at all. An account's name can be any string.
+# - An `Update` names at least one account, so `amounts` is never empty. An account's name can be any string.
 #
 # ### What to write
 #
@@ -482,16 +481,15 @@ check("lab08", ShardServer, seed=seed, size=size)
 # ### Retired servers
 #
 # In this task, a server may be **retired**, which means that it stays down forever. This happens only after it has
-# owned no shard for 20 `RETRY_INTERVAL`s without faults, so that it has had time to hand over its shards and every
-# server has had time to learn the configuration. It is never assigned a shard again, and no older configuration that
-# names it arrives afterward. The server that initially has all the shards may be retired too.
+# owned no shard for 20 `RETRY_INTERVAL`s without faults, which is its time to hand over its shards and finish its
+# transactions. It is never assigned a shard again. No message from before those intervals arrives afterward, such as a
+# request for a lock that only this server could release. Any server may be retired, even `FIRST`.
 #
 # ### What to write
 #
 # Write `Bank` as a subclass of your `ShardServer`, so **finish Task 2 first**. The accounts of a request can now be in
 # any shards, and the request must change either all of them or none. Shards keep migrating during transactions, so you
-# will need to extend some of the inherited methods. The steps describe linear two-phase commit, but you may use
-# another.
+# must extend some inherited methods. The steps describe linear two-phase commit, but you may use another protocol.
 #
 # <!-- steps of Bank, folded after 3 -->
 #
@@ -502,9 +500,9 @@ check("lab08", ShardServer, seed=seed, size=size)
 # - *Conservation of money.* Transfers never create or destroy money, so a read of all accounts always returns the same
 #   total.
 # - *Strict serializability.* Each request is executed atomically and at most once. The replies must match a serial
-#   order in which each request takes effect between its first transmission and its first reply. **Strict
-#   serializability** is serializability with this additional real-time requirement. It applies to reads too. As
-#   in task 2, a retry receives the same reply, except that a read may be executed again.
+#   order in which each request takes effect between its first transmission and its first reply. This real-time
+#   requirement makes it **strict serializability**. A retry receives the same reply, and it is simplest to record reads
+#   too. A read may be executed again, but must not mix new balances with the old ones in a delayed `Lock`.
 # - *Transaction termination.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, no
 #   transaction is left unfinished, even if its client has given up. A read of all accounts is then answered, and so is
 #   a retry of that read or of any client's latest request. Servers that do not handle a request must still reply

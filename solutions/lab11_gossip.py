@@ -107,16 +107,16 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 # <details><summary>Exact rules</summary>
 #
 # The check sends `Tell` requests, some of which repeat an item, to a cluster of up to 60 nodes. It drops a third of the
-# messages between nodes, and later sends `Look` to every node. In all three tasks, a run can have hundreds of updates,
-# and a partition can last for hundreds of rounds. A `Gossip` message may carry a node's whole state.
+# messages between nodes, and later sends `Look` to every node. In all three tasks, a small cluster can have hundreds
+# of updates and stay partitioned for hundreds of rounds. A `Gossip` message may carry a node's whole state.
 #
 # - *Logarithmic dissemination.* Each item must reach all *n* nodes within 21 + 4⌈log₂ *n*⌉ rounds of the last request,
 #   pause or partition, and each node must list it exactly once.
 # - *Message complexity.* On average, a node may send at most two messages to other nodes per round, including any
-#   replies. One is enough.
+#   replies, and two more for each `Tell` that it receives. The limit also applies while news keeps arriving. Only runs
+#   in which the network duplicates, delays or reorders messages are exempt.
 #
-# Push-pull gossip with one peer per round stays within this limit. An exchange of three messages per round, or flooding
-# each new item to all peers, can exceed it.
+# Push-pull gossip with one peer per round stays within this limit. Flooding each new item to all nodes can exceed it.
 # </details>
 
 

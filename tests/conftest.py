@@ -21,6 +21,7 @@ pytest_plugins = [
     "failure_list",
     "slowest_first",
     "full_stack",
+    "database_leaks",
     "browser_fixtures",
     "installed",
 ]

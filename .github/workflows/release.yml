@@ -27,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - run: make package
       - name: Check that this is not a development version
         run: test -z "$(find build/package -name '*.dev*')"

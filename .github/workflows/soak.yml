@@ -19,11 +19,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
           cache-dependency-path: docs/site/package-lock.json
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: sudo sh .ci/ubuntu
       - run: make soak SEED=${{ github.run_number }}

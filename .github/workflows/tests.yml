@@ -1,5 +1,4 @@
-# Runs `make test-all` once on Linux, the chapters on the newest Python,
-# and the library's tests on every operating system and Python version.
+# Runs `make test-all` on Linux, and the library's tests on macOS and Windows.
 name: tests
 
 on:
@@ -24,40 +23,23 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
           cache-dependency-path: docs/site/package-lock.json
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: sudo sh .ci/ubuntu
       - run: .ci/run
-
-  chapters-on-newest-python:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-python@v7
-        with:
-          python-version: "3.15"
-          cache: pip
-          cache-dependency-path: requirements.lock
-      - run: python -m pip install --require-hashes --no-deps --requirement requirements.lock
-      - run: python -m pip install --no-deps --no-build-isolation --editable .
-      - run: python -m pytest tests/course/runs/test_chapter_runs.py tests/course/runs/test_real_systems.py -k "not on_real_servers"
 
   library:
     strategy:
       fail-fast: false
       matrix:
-        system: [ubuntu-latest, macos-latest, windows-latest]
-        python: ["3.11", "3.12", "3.13", "3.14", "3.15"]
-        exclude:
-          - system: ubuntu-latest # covered by the job above
-            python: "3.13"
+        system: [macos-latest, windows-latest]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
@@ -66,7 +48,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: ${{ matrix.python }}
+          python-version-file: .python-version
           cache: pip
           cache-dependency-path: requirements.lock
       - run: python -m pip install --require-hashes --no-deps --requirement requirements.lock

@@ -28,19 +28,12 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from autograder.builder.build import build, stale
-    from autograder.builder.sources import Source, chosen, project, sources
+    from autograder.builder.build import build as build
+    from autograder.builder.build import stale as stale
+    from autograder.builder.sources import Source as Source
+    from autograder.builder.sources import chosen as chosen
+    from autograder.builder.sources import project as project
+    from autograder.builder.sources import sources as sources
 
-__all__ = ["Source", "build", "chosen", "project", "sources", "stale"]
 # Every `ds101` command imports command.py, and must not wait for the packages that build notebooks.
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        "Source": "sources",
-        "build": "build",
-        "chosen": "sources",
-        "project": "sources",
-        "sources": "sources",
-        "stale": "build",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

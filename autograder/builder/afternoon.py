@@ -1,7 +1,5 @@
 """The generated notes that lead a reader from each stop of the afternoon path to the next."""
 
-from __future__ import annotations
-
 import copy
 import re
 import sys

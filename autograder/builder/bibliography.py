@@ -15,8 +15,6 @@
 'L. Lamport, "Time, clocks, and the ordering of events", *Communications of the ACM* 21(7), 1978.'
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ Measurements differ on every run, so a notebook keeps its saved outputs unless i
 widget's markup or data format has changed. To refresh its outputs, use `ds101 notebooks --force`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress

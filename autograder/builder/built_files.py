@@ -4,8 +4,6 @@ The record is committed with the notebooks, so it is right in a fresh clone and 
 file is modified would not do, because students commit their work too.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

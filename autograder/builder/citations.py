@@ -16,8 +16,6 @@ any that the block itself names as further reading.
 'As [Brewer (2000)](#source-Brewer2000) said ([Brewer 2000](#source-Brewer2000), slide 14).'
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

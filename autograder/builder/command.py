@@ -1,10 +1,13 @@
-"""The command `ds101 coverage`. Its imports are deferred, so that `ds101 --help` stays fast."""
+"""The command `ds101 coverage`. Its imports are lazy, so that `ds101 --help` stays fast."""
 
 import typer
 
 from autograder.installation import IS_INSTALLED
 from ds101.errors import Ds101Error
 from ds101.output.cli_help import Command
+lazy from autograder.builder.coverage import coverage as topic_coverage
+lazy from autograder.builder.sources import project
+lazy from ds101.labs.own_labs import enclosing_course
 
 
 def add_coverage_command(app: typer.Typer) -> None:
@@ -17,10 +20,6 @@ def coverage() -> None:
 
     The exit status is 1 if a finished chapter is missing one of its topics.
     """
-    from autograder.builder.coverage import coverage as topic_coverage
-    from autograder.builder.sources import project
-    from ds101.labs.own_labs import enclosing_course
-
     if IS_INSTALLED or enclosing_course():
         raise Ds101Error("This command is for the maintainers of ds101, and works only in its source repository.")
     topics = topic_coverage(project())

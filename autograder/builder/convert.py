@@ -4,8 +4,6 @@ Two things would otherwise differ between builds. Jupytext's random cell IDs are
 the metadata about tool versions is replaced with a constant.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
 from pathlib import Path

@@ -4,8 +4,6 @@
 in the chapter's prose, headings or tables without opening anything.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ introduce its term in bold or italics. The entries fill `course/glossary.md`, an
 block in a chapter.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import tomllib

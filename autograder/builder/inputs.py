@@ -4,8 +4,6 @@ They are found by their names in the code. Watching the kernel instead would slo
 miss the files that other processes read.
 """
 
-from __future__ import annotations
-
 import glob
 import hashlib
 import os

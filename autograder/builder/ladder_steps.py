@@ -1,7 +1,5 @@
 """List the steps of a task's ladder in the lab's notebook, so that the text and the check cannot disagree."""
 
-from __future__ import annotations
-
 import re
 
 from nbformat import NotebookNode

@@ -1,7 +1,5 @@
 """The text that is generated from the course map: each notebook's first and last cell, the paths and the tables."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping, Sequence
@@ -61,7 +59,7 @@ def with_paths(text: str, units: Mapping[str, Unit]) -> str:
     paths = []
     if afternoon := [unit for unit in units.values() if unit.afternoon]:
         paths.append(
-            f"- **The afternoon path** (about {afternoon_duration(units)}) teaches the essentials "
+            f"- **The afternoon path** ({afternoon_duration(units)}) teaches the essentials "
             f"in sections of chapters {_ranges(afternoon)}.\n"
         )
     weekend = weekend_path(units)
@@ -149,11 +147,7 @@ def _full_course(unit: Unit, later: Sequence[Unit], already_linked: Sequence[Uni
     note = ", which is optional" if following.optional else ""
     text = f"The **full course** continues with {_titled_link(unit, following)}{note}."
     chapter = next((other for other in later if not other.is_lab), None)
-    if unit.is_lab and not following.is_lab:
-        # In a clone, `course` holds the chapters with their results, which would give away the predictions.
-        copy = f"../../my-chapters/{following.name}.ipynb"
-        text += f" If you have a `my-chapters` folder, open [your own copy]({copy}) instead."
-    elif not unit.is_lab and chapter and chapter not in (following, *already_linked):
+    if not unit.is_lab and chapter and chapter not in (following, *already_linked):
         text += f" If you are skipping the labs, its next chapter is {_titled_link(unit, chapter)}."
     return text
 

@@ -4,8 +4,6 @@ nbgrader runs on a copy in a temporary folder, without a gradebook. The result m
 instructor's clone, and building it must not modify the clone.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

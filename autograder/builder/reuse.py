@@ -1,7 +1,5 @@
 """The decision whether a notebook can keep its saved outputs, and the records on which it is based."""
 
-from __future__ import annotations
-
 import copy
 from pathlib import Path
 
@@ -45,7 +43,7 @@ def with_saved_outputs(source: Source, expected: NotebookNode) -> tuple[str, Not
     try:
         built = nbformat.reader.reads(source.notebook.read_text(encoding="utf-8"))
         nbformat.validate(built, version=4)
-    except (ValueError, AttributeError, LookupError, TypeError, nbformat.ValidationError):
+    except ValueError, AttributeError, LookupError, TypeError, nbformat.ValidationError:
         return "it is damaged", None  # For example, a merge left conflict markers in it.
     return _update(source, built, copy.deepcopy(expected))
 

@@ -5,8 +5,6 @@ standard error, because such output would cost a graded cell its points. A cell 
 skipped, so that a build does not depend on optional programs.
 """
 
-from __future__ import annotations
-
 import copy
 import os
 import re

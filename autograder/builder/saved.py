@@ -5,8 +5,6 @@ saved widget view also has no kernel to connect to. So widget views are removed,
 The cards of labs and exercises keep only their text, so a change to their style never outdates a notebook.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from html import escape

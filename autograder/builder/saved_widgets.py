@@ -4,8 +4,6 @@ An *asset* is a script, the style sheet of a form or a card, or the version that
 output's metadata names its assets in order, so that an outdated one never has to be recognized by its text.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

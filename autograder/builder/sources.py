@@ -8,8 +8,6 @@
 ('00-start-here', '00', 'course/00-start-here.ipynb', None)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path

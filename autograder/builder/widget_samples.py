@@ -1,7 +1,5 @@
 """A sample of each kind of widget, from which the build learns its current scripts, markup and data format."""
 
-from __future__ import annotations
-
 import linecache
 from functools import cache
 from typing import Any

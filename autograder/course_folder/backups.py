@@ -4,8 +4,6 @@ A generated notebook can also be edited directly, in JupyterLab or formgrader. T
 merely outdated, ds101 remembers a digest of each file that it generates. Whatever it does not recognize is saved.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys
@@ -15,8 +13,10 @@ from datetime import datetime
 from functools import cached_property
 from pathlib import Path
 
-from autograder.course_folder.built_in_labs import BUILT_FILES, file_digest, read_digests, write_if_changed
+from autograder.course_folder.built_in_labs import BUILT_FILES, file_digest
 from autograder.installation import MATERIAL
+from ds101.atomic_write import write_if_changed
+from ds101.student_copy.upgrade import read_manifest
 
 FOLDER = "backups"
 
@@ -47,7 +47,7 @@ class Backup:
 
 def remember(root: Path, paths: Iterable[Path]) -> None:
     """Record that ds101 wrote these files, so that it can replace them later without a backup. Forget missing ones."""
-    digests = read_digests(root, BUILT_FILES)
+    digests = read_manifest(root / "solutions", BUILT_FILES)
     for path in paths:
         name = path.relative_to(root).as_posix()
         if path.is_file():
@@ -59,5 +59,5 @@ def remember(root: Path, paths: Iterable[Path]) -> None:
 
 def is_as_written(root: Path, name: str) -> bool:
     """Return whether a file of the course is unchanged since `ds101 copy` or `ds101 notebooks` wrote it."""
-    remembered = read_digests(root, BUILT_FILES).get(name)
+    remembered = read_manifest(root / "solutions", BUILT_FILES).get(name)
     return remembered is not None and (root / name).is_file() and remembered == file_digest(root / name)

@@ -4,8 +4,6 @@ A notebook needs the built-in material around it, such as the course map and the
 it is built in the temporary folder that `merged` provides, and the results are written to both.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -14,12 +12,13 @@ from pathlib import Path
 from autograder.builder import build, chosen, sources, stale
 from autograder.builder.built_files import BuiltFiles, digest
 from autograder.course_folder.backups import is_as_written, remember
-from autograder.course_folder.built_in_labs import edited_labs, locked, write_if_changed
+from autograder.course_folder.built_in_labs import edited_labs, locked
 from autograder.course_folder.copies import refresh, writing
 from autograder.course_folder.merged import merged
 from autograder.course_folder.originals import originals
 from autograder.course_folder.record import is_course_folder
 from autograder.installation import MATERIAL
+from ds101.atomic_write import write_if_changed
 from ds101.errors import NotebookError
 from ds101.labs.own_labs import use_course
 

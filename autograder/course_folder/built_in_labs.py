@@ -7,8 +7,6 @@ A working copy belongs to ds101, and git ignores it, for as long as it is unchan
 the lab, it is theirs: git tracks it, and ds101 never replaces it.
 """
 
-from __future__ import annotations
-
 import fcntl
 import fnmatch
 import json
@@ -21,8 +19,9 @@ from pathlib import Path
 
 from autograder.grading.assignments.release_checks import TEMPORARY_FILES
 from autograder.installation import MATERIAL
-from ds101.atomic_write import write_file
+from ds101.atomic_write import write_file, write_if_changed
 from ds101.labs import own_labs
+from ds101.student_copy.upgrade import read_manifest
 
 BUILT_IN = "lab[0-4][0-9]"  # This matches the start of the name of every built-in lab.
 MANIFEST = ".ds101-labs.json"  # the digest of each working copy when it was written
@@ -41,7 +40,7 @@ def update_working_copies(root: Path) -> None:
     """Add the working copies that are missing, and replace the unchanged ones that have a new version."""
     folder = root / "solutions"
     with locked(root):
-        written, edited = read_digests(root, MANIFEST), edited_labs(root)
+        written, edited = read_manifest(folder, MANIFEST), edited_labs(root)
         labs = {
             name: path for name, path in built_in_labs().items() if name not in edited and not is_copied(root, name)
         }
@@ -64,7 +63,7 @@ def is_copied(root: Path, lab: str) -> bool:
 
 def edited_labs(root: Path) -> dict[str, bool]:
     """Return the labs whose working copies the instructor has edited, each with whether its original may be newer."""
-    written, edited = read_digests(root, MANIFEST), {}
+    written, edited = read_manifest(root / "solutions", MANIFEST), {}
     for name, original in built_in_labs().items():
         copy = root / "solutions" / name
         if is_copied(root, name) or not lasting_files(copy):
@@ -133,17 +132,3 @@ def locked(root: Path) -> Iterator[None]:
         yield
     finally:
         os.close(descriptor)
-
-
-def read_digests(root: Path, file: str) -> dict[str, str]:
-    """Read a table of digests. If it is missing or damaged, it is empty, so that ds101 takes no file for its own."""
-    try:
-        return dict(json.loads((root / "solutions" / file).read_bytes()))
-    except (OSError, ValueError, TypeError):
-        return {}
-
-
-def write_if_changed(path: Path, content: bytes) -> None:
-    """Write a file atomically, unless it already has this content."""
-    if not path.is_file() or path.read_bytes() != content:
-        write_file(path, content)

@@ -1,7 +1,5 @@
 """Examine a clone of any release: its settings, and which of its files are the instructor's. Nothing is changed."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator
@@ -20,14 +18,15 @@ from ds101.labs.own_labs import LATER_LABS
 
 # The top-level files and folders of all releases, apart from solutions/ and labs/, which also hold assignments.
 SUPPLIED = (
-    ".ci", ".devcontainer", ".git-blame-ignore-revs", ".gitattributes", ".github", ".gitignore", ".jupyter", ".vscode",
+    ".ci", ".devcontainer", ".git-blame-ignore-revs", ".gitattributes", ".github", ".gitignore", ".jupyter",
+    ".python-version", ".vscode",
     "CHANGELOG.md", "CITATION.cff", "CONTRIBUTING.md", "LICENSE", "LICENSE-prose", "Makefile", "README.md",
     "autograder", "benchmarks", "biome.json", "course", "docs", "ds101", "environment.yml", "maintain.mk",
     "nbgrader_config.py", "notebooks.sum", "pyproject.toml", "requirements-hub.lock", "requirements-student.lock",
     "requirements.lock", "start.py", "tests", "workbench",
 )  # fmt: skip
 GENERATED = (
-    ".git", ".venv", ".venv-*", ".pythons", ".*_cache", ".hypothesis", "*.egg-info", "build", "__pycache__",
+    ".git", ".venv", ".venv-*", ".*_cache", ".hypothesis", "*.egg-info", "build", "__pycache__",
     ".ipynb_checkpoints", ".virtual_documents", LOCK,
 )  # fmt: skip
 ASSIGNMENT_FOLDERS = ("solutions", "labs")

@@ -1,7 +1,5 @@
 """Find an instructor's edits to ds101's own files in a clone, and say what replaces each in a course folder."""
 
-from __future__ import annotations
-
 import ast
 import json
 import os
@@ -84,7 +82,7 @@ def _changed_in_git(clone: Path) -> set[Path] | None:
             commit, _, author = line.partition(" ")
             if commit in unpublished or author not in authors:
                 names += _git(clone, "show", "--format=", "--name-only", "-z", "--no-renames", commit).split("\0")
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return None
     return {Path(name) for name in names if name.strip()}
 

@@ -1,7 +1,5 @@
 """The entry point of a course folder's `nbgrader_config.py`. That file is never upgraded, so this name must stay."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from traitlets.config import Config
@@ -9,7 +7,7 @@ from traitlets.config import Config
 from autograder.course_folder.built_in_labs import update_working_copies
 from autograder.course_folder.copies import remove_deleted_copies
 from autograder.grading import configuration
-from autograder.grading.privacy import make_course_private
+from autograder.grading.files.privacy import make_course_private
 from ds101.labs.own_labs import use_course
 
 

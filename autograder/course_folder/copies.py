@@ -1,7 +1,5 @@
 """An instructor's copies of built-in chapters, labs and decks: making them, reviewing them and removing them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

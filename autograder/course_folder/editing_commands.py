@@ -1,12 +1,19 @@
 """`ds101 copy` and `ds101 notebooks`. They import what they need when they run, so that `ds101 --help` stays fast."""
 
-from __future__ import annotations
-
+from contextlib import suppress
 from typing import Annotated
 
 import typer
 
 from ds101.errors import Ds101Error
+lazy from autograder.builder import build, project, sources, stale
+lazy from autograder.course_folder.building import build_notebooks, stale_notebooks
+lazy from autograder.course_folder.copies import find_original, make_copy, mark_reviewed
+lazy from autograder.course_folder.record import is_course_folder
+lazy from autograder.grading.assignments.check_coverage import coverage_problems
+lazy from autograder.grading.course import open_course
+lazy from autograder.grading.plugins.generation import reference_warnings
+lazy from ds101.labs.own_labs import COURSE_RECORD
 
 
 def copy(
@@ -25,10 +32,6 @@ def copy(
 
     Existing files are never overwritten. To return to the built-in version, delete the copy's text source.
     """
-    from autograder.builder import project
-    from autograder.course_folder.copies import find_original, make_copy, mark_reviewed
-    from autograder.course_folder.record import is_course_folder
-
     root = project()
     if not is_course_folder(root):
         raise Ds101Error(
@@ -67,15 +70,8 @@ def notebooks(
 
     In a course folder, this builds only your own chapters and labs, and those that you have copied.
     """
-    from autograder.builder import build, project, sources, stale
-    from autograder.grading.assignments.check_coverage import coverage_problems
-    from ds101.labs.own_labs import COURSE_RECORD
-
     root = project()
     if (root / COURSE_RECORD).is_file():
-        # This module needs Unix, whereas a clone can be built on any system.
-        from autograder.course_folder.building import build_notebooks, stale_notebooks
-
         problems = stale_notebooks(root) if check else []
         paths = build_notebooks(root, names or [], force=force) if not check else ()
         advice = "Create one with `ds101 copy` or `ds101 new-lab`."
@@ -83,12 +79,18 @@ def notebooks(
         problems = list(stale(root)) if check else []
         paths = build(root, names or [], force=force) if not check else ()
         advice = "To release an ordinary notebook, run `nbgrader generate_assignment`."
+    written = set()
     for path in paths:
+        written.add(path)
         typer.echo(f"{'wrote' if path.exists() else 'removed'} {path.relative_to(root)}")
     for source in sources(root):
         is_selected = check or not names or source.name in names or source.short in names
         if source.is_lab and is_selected and source.notebook.is_file():
             problems += coverage_problems(source.notebook.parent)
+        if source.is_lab and source.notebook in written:
+            with suppress(Ds101Error):  # Building does not depend on the settings, which may be invalid.
+                for warning in reference_warnings(open_course(root).config, source.name):
+                    typer.echo(f"Warning: {warning}", err=True)
     if not sources(root):
         typer.echo(f"This course has no text sources to build. {advice}")
     for problem in problems:

@@ -4,8 +4,6 @@
 report. So each user has a small file that git ignores. Every instructor command reads it, so this module is kept light.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path
@@ -59,7 +57,7 @@ def read_last_used(root: Path) -> LastUsed | None:
     """Return what this user last ran in a course, or None if that is not known."""
     try:
         return msgspec.json.decode(_path(root).read_bytes(), type=LastUsed)
-    except (OSError, ValueError, msgspec.DecodeError):
+    except OSError, ValueError, msgspec.DecodeError:
         return None
 
 

@@ -3,8 +3,6 @@
 Releasing and building notebooks therefore need no second implementation for a course folder.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import stat

@@ -1,7 +1,5 @@
 """The built-in chapters, labs and decks that a course can copy, and the place of each of their files in a course."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from hashlib import sha256

@@ -3,8 +3,6 @@
 It records the release, the versions of the checks and the originals of the copies, from which an upgrade is reported.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Copy a SQLite gradebook consistently, even while another program is writing to it."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from pathlib import Path
@@ -27,7 +25,9 @@ def write_snapshot(gradebook: Path, target: Path) -> None:
     """
     try:
         with (
-            closing(sqlite3.connect(f"{gradebook.absolute().as_uri()}?mode=ro", LOCK_TIMEOUT, uri=True)) as source,
+            closing(
+                sqlite3.connect(f"{gradebook.absolute().as_uri()}?mode=ro", timeout=LOCK_TIMEOUT, uri=True)
+            ) as source,
             closing(sqlite3.connect(target)) as copy,
         ):
             # `backup` would retry forever if the gradebook were locked, but taking the read lock first can time out.

@@ -1,7 +1,5 @@
 """List the stale grades of a whole course, without creating or changing its gradebook."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Iterator
 from copy import deepcopy

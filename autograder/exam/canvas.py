@@ -1,7 +1,5 @@
 """Export an exam as a QTI 1.2 package for Canvas: a quiz with one question group per question type."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from xml.etree.ElementTree import Element
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo

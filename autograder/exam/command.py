@@ -1,13 +1,16 @@
 """The `ds101 exam` command. It imports the generators only when it is called, so that `ds101 --help` stays fast."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from pathlib import Path
 from typing import Annotated
 
 import typer
+
+lazy from autograder.exam.folder import FORMATS, read_record, write_exam
+lazy from autograder.exam.questions import EDITIONS, LATEST_EDITION
+lazy from autograder.exam.variants import draw_exam, numbered_students, read_students, select_types
+lazy from ds101.text import counted
 
 MAX_TEXT_LENGTH = 100
 RANDOM_SEED = re.compile(r"[0-9a-f]{32}")  # The form of the default seeds. A long phrase can still be guessed.
@@ -59,11 +62,6 @@ def exam(
 
     Running the command again keeps the folder's seed, so every student keeps the same exam.
     """
-    from autograder.exam.folder import FORMATS, read_record, write_exam
-    from autograder.exam.questions import EDITIONS, LATEST_EDITION
-    from autograder.exam.variants import draw_exam, numbered_students, read_students, select_types
-    from ds101.text import counted
-
     if edition is not None and edition not in EDITIONS:
         raise typer.BadParameter(f"Choose from {', '.join(map(str, EDITIONS))}.", param_hint="--edition")
     if list_types:

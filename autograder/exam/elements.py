@@ -1,7 +1,5 @@
 """A helper for building XML, which leaves all escaping to the standard library."""
 
-from __future__ import annotations
-
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 

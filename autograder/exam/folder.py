@@ -1,7 +1,5 @@
 """The output folder. It records the seed and a digest of each exam, so that a printed exam never loses its key."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from contextlib import ExitStack
 from functools import partial
@@ -15,9 +13,8 @@ from autograder.exam.moodle import moodle_xml
 from autograder.exam.pages import printable_page
 from autograder.exam.questions import EDITIONS
 from autograder.exam.variants import Exam, ExamError
-from autograder.grading.written_files import WrittenFiles
+from autograder.grading.files.written_files import WrittenFiles
 from autograder.shared_folders import is_shared
-from ds101.atomic_write import atomic_write
 
 RECORD, KEY = "seed.json", "answer-key.html"
 FORMATS = {"html": "exams.html", "moodle": "moodle.xml", "canvas": "canvas.zip"}
@@ -52,7 +49,7 @@ def read_record(folder: Path, seed: str | None, *, force: bool) -> Record | None
         )
     try:
         record = msgspec.json.decode((folder / RECORD).read_bytes().decode("utf-8-sig"), type=Record)
-    except (OSError, ValueError, msgspec.DecodeError):
+    except OSError, ValueError, msgspec.DecodeError:
         existing = [name for name in (RECORD, *WRITERS) if (folder / name).exists()]
         if existing and not force:
             raise ExamError(
@@ -72,7 +69,7 @@ def write_exam(
     """Write the answer key and the given formats, and update the files of other formats that already exist.
 
     Raises:
-        ExamError: A file cannot be written, or a student's exam or an edited file would change and `force` is false.
+        ExamError: A file cannot be written, or a student's exam would change and `force` is false.
     """
     names = [kind.name for kind in exam.types]
     digests = {student.id: sha256(repr(variant).encode()).hexdigest() for student, variant in exam.variants.items()}
@@ -88,18 +85,15 @@ def write_exam(
     contents |= {name: write(exam) for name, write in WRITERS.items() if name in requested or (folder / name).exists()}
     try:
         written = WrittenFiles(folder)
-        edited = [name for name in WRITERS if (folder / name).exists() and folder / name not in written]
-        if edited and written and not force:  # A folder from before 2.0 has no record to compare with.
-            raise ExamError(f"{folder / edited[0]} has been changed since it was written. {REMEDY}")
         if not folder.exists():
             folder.mkdir(mode=0o700, parents=True)
             (folder / ".gitignore").write_text("*\n", encoding="utf-8")
         # Replace nothing until every file has been written, so that a full disk cannot separate exams from their key.
         with ExitStack() as replacements:
             for name, data in reversed(contents.items()):  # The stack unwinds in reverse, and the record must be first.
-                temporary = replacements.enter_context(atomic_write(folder / name))
+                temporary = replacements.enter_context(written.replacing(folder / name))
                 temporary.write_bytes(data)
-                written.add(temporary)
+                written.add(temporary)  # This needs space too.
         return [folder / name for name in contents]
     except OSError as error:
         raise ExamError(f"Cannot write to {folder} ({error.strerror}). Choose another folder with --output.") from error

@@ -3,8 +3,6 @@
 The elements are those that Moodle's importer reads in question/format/xml/format.php.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from html import escape
 from xml.etree.ElementTree import Element

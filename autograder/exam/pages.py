@@ -1,7 +1,5 @@
 """A question as HTML, and the printable exams and answer key."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from html import escape
 from pathlib import Path

@@ -1,23 +1,18 @@
 """A question's diagram as a PNG file, because Canvas removes SVG from a question's text."""
 
-from __future__ import annotations
-
 from functools import cache
 from io import BytesIO
-from typing import TYPE_CHECKING
+
+lazy from PIL import Image, ImageDraw
+lazy from PIL.ImageFont import FreeTypeFont, ImageFont, load_default
 
 from ds101.practice.figure import FONT_SIZE, Figure
-
-if TYPE_CHECKING:
-    from PIL.ImageFont import FreeTypeFont, ImageFont
 
 PNG_SCALE = 2
 
 
 def png(figure: Figure) -> bytes:
     """Return a diagram as a grayscale PNG file, at `PNG_SCALE` times its size."""
-    from PIL import Image, ImageDraw
-
     image = Image.new("L", (figure.width * PNG_SCALE, figure.height * PNG_SCALE), "white")
     pen = ImageDraw.Draw(image)
     for shape in figure.shapes:
@@ -38,6 +33,4 @@ def png(figure: Figure) -> bytes:
 
 @cache
 def _font() -> FreeTypeFont | ImageFont:
-    from PIL.ImageFont import load_default
-
     return load_default(FONT_SIZE * PNG_SCALE)

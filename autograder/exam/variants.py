@@ -1,7 +1,5 @@
 """The students, the selected question types, and the exam that a seed gives each student."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -13,6 +11,9 @@ from autograder.exam.questions import EDITIONS, LATEST_EDITION
 from ds101.errors import Ds101Error
 from ds101.practice.question import Question, QuestionType, listed
 from ds101.practice.randomness import Dice
+lazy from autograder.grading.course import CourseError
+lazy from autograder.grading.lms.class_lists import ALIASES, COLUMNS, read_class_list
+lazy from autograder.grading.parsing.spreadsheet import read_table
 
 MAX_STUDENTS = 2_000
 NAME_COLUMNS = {"first_name", "last_name", "full_name"}
@@ -107,13 +108,10 @@ def read_students(path: Path) -> tuple[list[Student], list[str]]:
         CourseError: The file is not a valid class list.
         ExamError: It has no students, too many, or two with the same ID.
     """
-    from autograder.grading.course import CourseError
-    from autograder.grading.lms.class_lists import read_class_list
-
     try:
         class_list = read_class_list(path)
     except CourseError:
-        students, warnings = _read_names(path)
+        students, warnings = _read_names(path), list[str]()
         if not students:
             raise
     else:
@@ -135,28 +133,24 @@ def read_students(path: Path) -> tuple[list[Student], list[str]]:
     return students, warnings
 
 
-def _read_names(path: Path) -> tuple[list[Student], list[str]]:
-    """Return the students and warnings for a table that has only names, or no students for any other file.
+def _read_names(path: Path) -> list[Student]:
+    """Return the students in a table that has only names, or no students for any other file.
 
     Grading needs IDs and refuses such a table, but a name is enough to identify a printed exam.
     """
-    from autograder.grading.lms.class_lists import ALIASES, COLUMNS
-    from autograder.grading.spreadsheet import read_table
-
     try:
         table = read_table(path, COLUMNS, ALIASES)
     except OSError:
-        return [], []
+        return []
     if not table.columns & NAME_COLUMNS or table.columns - NAME_COLUMNS - {"sis_user_id", "group"}:
-        return [], []
+        return []
     students = []
     for line, cells in table.rows:
         name = cells["full_name"] or f"{cells['first_name']} {cells['last_name']}".strip()
         if not name:
             raise ExamError(f"{path.name}, line {line}: the student has no name. Add it or remove the row.")
         students.append(Student(cells["sis_user_id"] or name, name))
-    warning = f"{path.name} is not UTF-8, so it was read as Windows-1252. Check names that have accents."
-    return students, [warning] * table.guessed_encoding
+    return students
 
 
 def _check_size(count: int) -> None:

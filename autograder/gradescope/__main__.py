@@ -1,7 +1,5 @@
 """Grade the submission in Gradescope's container: `python -m autograder.gradescope /autograder`."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 import time

@@ -1,7 +1,5 @@
 """The settings that an autograder archive passes to the grader in Gradescope's container."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

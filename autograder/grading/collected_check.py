@@ -1,7 +1,5 @@
 """`ds101 check` on a collected submission, which runs in the sandbox on a copy of the submission's folder."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import shutil

@@ -1,7 +1,5 @@
 """`nbgrader collect`, without trusting anything in the exchange that a student can edit."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil
@@ -15,8 +13,8 @@ from nbgrader.exchange.default import ExchangeCollect
 from nbgrader.utils import ignore_patterns
 
 from autograder.grading.course import Course
+from autograder.grading.files.privacy import make_course_private
 from autograder.grading.gradebook.late_penalty import parse_timestamp
-from autograder.grading.privacy import make_course_private
 from autograder.grading.submissions.attempts import (
     UNKNOWN,
     Attempt,
@@ -101,6 +99,8 @@ class Collect(ExchangeCollect):
             self.log.info("No newer submission to collect: %s %s", student, lab)
             if _corrects_time(folder, record, latest, attempts):
                 self._write_time(folder, record)
+            elif earlier and not stated_time(folder):  # Writing it was interrupted.
+                write_record(folder, earlier)
         elif self._replaces(folder, latest):
             self.log.info("Updating submission: %s %s", student, lab)
             self._copy(first, record, folder)
@@ -120,10 +120,8 @@ class Collect(ExchangeCollect):
         return attempt.time != earlier_time if self.before_duedate else attempt.time > earlier_time
 
     def _collect_earlier(self, student: str, attempts: list[Attempt]) -> None:
-        """Keep the attempts before the latest one, if one of them may count."""
+        """Keep the attempts before the latest one, because the instructor may decide that the best one counts."""
         course, lab = Course.of(self.config), self.coursedir.assignment_id
-        if not course.counts_best:
-            return
         latest = latest_attempt(attempts)
         for attempt in {attempt.work: attempt for attempt in attempts if attempt.time < latest.time}.values():
             if attempt.work != latest.work:
@@ -171,13 +169,14 @@ class Collect(ExchangeCollect):
 def _corrects_time(folder: Path, record: TimeRecord, latest: Attempt, attempts: list[Attempt]) -> bool:
     """Return whether a new record should replace the time of work that has been collected already."""
     earlier = read_record(folder)
-    if earlier is None:  # Unless the instructor wrote the time, nbgrader's own collector copied it from an attempt.
+    if earlier is None or earlier.time is None:
+        # Unless the instructor wrote the time, nbgrader's own collector copied it from an attempt.
         return stated_time(folder) in ("", *(attempt.stated for attempt in attempts))
     if is_overridden(folder, earlier):
         return False
     is_new_forgery = latest.is_forged and record.attempt != earlier.attempt
     is_now_confirmed = not earlier.is_complete and latest.is_confirmed and record.attempt == earlier.attempt
-    is_earlier = record.time < earlier.time and record.attempt != earlier.attempt
+    is_earlier = first_attempt(latest, attempts).time < earlier.time and record.attempt != earlier.attempt
     return is_new_forgery or is_now_confirmed or is_earlier
 
 

@@ -3,8 +3,6 @@
 The settings are here instead of in that file so that an upgrade can change them.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path
@@ -16,12 +14,12 @@ from traitlets.log import get_logger
 
 from autograder.grading.course import mistake
 from autograder.grading.discovery import SETTINGS_FILE
-from autograder.grading.formgrader_dates import show_deadlines_in_formgrader
-from autograder.grading.generation import protect_generation
-from autograder.grading.nbgrader_feedback import update_grades_before_feedback
-from autograder.grading.nbgrader_hidden_files import keep_hidden_files_out_of_feedback
-from autograder.grading.nbgrader_regrades import protect_older_grades
-from autograder.grading.nbgrader_timestamps import read_typed_timestamps
+from autograder.grading.plugins.formgrader_dates import show_deadlines_in_formgrader
+from autograder.grading.plugins.formgrader_edits import hold_outdated_edits
+from autograder.grading.plugins.generation import protect_generation
+from autograder.grading.plugins.nbgrader_feedback import update_grades_before_feedback
+from autograder.grading.plugins.nbgrader_regrades import protect_older_grades
+from autograder.grading.plugins.nbgrader_timestamps import read_typed_timestamps
 from autograder.grading.settings import REPAIR_CELLS, sanitize_pages
 from autograder.installation import GRADER
 
@@ -35,9 +33,9 @@ def configure(c: Config, root: Path) -> None:
     c.ExportApp.plugin_class = "autograder.grading.lms.nbgrader_export.FinalGradesPlugin"
     sanitize_pages(c)
     show_deadlines_in_formgrader()
+    hold_outdated_edits()
     read_typed_timestamps()
     update_grades_before_feedback()
-    keep_hidden_files_out_of_feedback()
     _load_settings(c, root)
     c.SandboxProvisioner.isolation = c.Ds101.get("isolation", "bubblewrap")  # This applies to nbgrader's commands too.
 
@@ -55,9 +53,9 @@ def _configure_layout(c: Config, root: Path) -> None:
     # A student's labs stay in labs/: `submit` reads them from there, and `fetch_feedback` saves the feedback there.
     c.Exchange.assignment_dir = str(root / "labs")
     c.ExchangeFactory.collect = "autograder.grading.collection.Collect"
-    c.ExchangeFactory.submit = "autograder.grading.exchange.GuardedSubmit"
-    c.ExchangeFactory.release_assignment = "autograder.grading.exchange.VerifiedRelease"
-    c.ExchangeFactory.release_feedback = "autograder.grading.exchange.ReleaseFeedback"
+    c.ExchangeFactory.submit = "autograder.grading.plugins.exchange.GuardedSubmit"
+    c.ExchangeFactory.release_assignment = "autograder.grading.plugins.exchange.VerifiedRelease"
+    c.ExchangeFactory.release_feedback = "autograder.grading.plugins.exchange.ReleaseFeedback"
 
     # For `zip_collect`: in a Moodle or Canvas archive, a submission starts with the student's name and an underscore.
     # A resubmitted notebook has a number appended. Students name the deeper folders, so those cannot identify anyone.
@@ -76,8 +74,8 @@ def _configure_generation(c: Config) -> None:
         "nbgrader.preprocessors.IncludeHeaderFooter",
         "nbgrader.preprocessors.InstantiateTests",
         "nbgrader.preprocessors.LockCells",
-        "autograder.grading.stubs.ClearSolutionsWithStub",
-        "autograder.grading.stubs.ClearOutputExceptPicture",
+        "autograder.grading.assignments.stubs.ClearSolutionsWithStub",
+        "autograder.grading.assignments.stubs.ClearOutputExceptPicture",
         "nbgrader.preprocessors.CheckCellMetadata",
         "nbgrader.preprocessors.ComputeChecksums",
         "nbgrader.preprocessors.SaveCells",
@@ -116,7 +114,7 @@ def _configure_autograding(c: Config) -> None:
         "nbgrader.preprocessors.IgnorePattern",
         "nbconvert.preprocessors.ClearMetadataPreprocessor",
         "nbgrader.preprocessors.LimitOutput",
-        "autograder.grading.preprocessor.SaveJudgedGrades",
+        "autograder.grading.plugins.preprocessor.SaveJudgedGrades",
         "nbgrader.preprocessors.AssignLatePenalties",
         "nbgrader.preprocessors.CheckCellMetadata",
     ]

@@ -4,8 +4,6 @@ A configuration file is Python code, and a student can submit one. It must not r
 changed to that submission's folder, so the names of the course's folders are read from the text of the other files.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Reading the notebooks in autograded/."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from glob import escape
 

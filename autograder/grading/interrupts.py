@@ -6,8 +6,6 @@ can print a traceback. The handler here records the interrupt instead, and every
 A second Ctrl-C is raised immediately, in case the run is stuck in a call that does not return.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Iterator

@@ -1,14 +1,12 @@
 """Keep the commands that grade or move submissions from running at the same time."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
 from autograder.grading.course import Course, CourseError
-from autograder.grading.privacy import make_course_private
+from autograder.grading.files.privacy import make_course_private
 
 LOCK = ".ds101-grading"
 

@@ -4,8 +4,6 @@ Most settings need no attention, because ds101 runs nbgrader's own preprocessors
 exceptions are the steps that ds101 replaces: copying a submission, executing it and saving its scores.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator
@@ -80,7 +78,7 @@ def _kernel_of(course: Course, lab: str, name: str) -> str:
 def _is_this_python(kernel: str) -> bool:
     try:
         program = KernelSpecManager().get_kernel_spec("python3" if kernel == "python" else kernel).argv[0]
-    except (OSError, ValueError, LookupError):
+    except OSError, ValueError, LookupError:
         return False
     # Jupyter replaces a bare "python" with its own interpreter.
     is_bare = program in ("python", "python3", f"python3.{sys.version_info.minor}")

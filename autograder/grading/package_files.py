@@ -1,7 +1,5 @@
 """Read the code that must be sent to a grader on another machine, such as a Dask worker or Gradescope."""
 
-from __future__ import annotations
-
 import fnmatch
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The progress of `ds101 grade`, with an estimate of the remaining time."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -56,7 +54,7 @@ def showing_progress(lab: str, count: int, workers: int) -> Iterator[Callable[[T
         def update(tally: Tally) -> None:
             nonlocal last_logged
             now = time.monotonic()
-            done = tally.graded + tally.refused + tally.already_graded
+            done = tally.graded + tally.refused + len(tally.already_graded)
             estimate = time_left(now - began, tally.graded, count - done, workers)
             progress.update(task, completed=done, estimate=estimate)
             if not console.is_terminal and (done == count or now > last_logged + LOG_INTERVAL):

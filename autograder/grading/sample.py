@@ -1,7 +1,5 @@
 """Grade a sample submission in a temporary course, with the same code as `ds101 grade`."""
 
-from __future__ import annotations
-
 from contextlib import redirect_stderr
 from dataclasses import asdict
 from io import StringIO

@@ -1,7 +1,5 @@
 """Print a lab's notebook as a student with the reference solution would submit it. `make sample` runs this."""
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

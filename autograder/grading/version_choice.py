@@ -3,8 +3,6 @@
 The scores of the other versions stay out of the gradebook, so a version that loses never disturbs a grader's entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 
@@ -13,6 +11,7 @@ from msgspec.structs import replace
 from autograder.grading.assignments.source import Source
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import Deadlines
+from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.score_validation import question_key
@@ -33,8 +32,8 @@ def choose_versions(
     workers: Callable[[], Workers],
     *,
     rescore: bool,
-) -> list[str]:
-    """Record which version counts for each student, and return the students for whom that has changed.
+) -> tuple[list[str], set[str]]:
+    """Record which version counts for each student.
 
     Args:
         sources: The notebooks of the lab.
@@ -42,21 +41,25 @@ def choose_versions(
         students: The students. The versions that have counted so far must have been graded.
         workers: Starts the workers, if any version needs to run.
         rescore: Whether to also run the versions that have a score.
+
+    Returns:
+        The students for whom another version counts now, and those for whom any version ran.
     """
     course, lab = sources[0].course, sources[0].lab
     histories = {student: read_history(course, student, lab) for student in students}
     histories = {student: history for student, history in histories.items() if len(history.versions) > 1}
+    if histories and course.counts_best:
+        share_grades(course, lab)  # A member who has just joined must be ranked with the group's decisions.
     changed = []
     with folder_errors():
-        if course.counts_best:
-            _score_other_versions(sources, histories, workers, rescore)
+        scored = _score_other_versions(sources, histories, workers, rescore) if course.counts_best else set()
         for student, history in histories.items():
             chosen = _best(sources, deadlines, student, history) if course.counts_best else LATEST
             if chosen != history.counted:
                 history.counted = chosen
                 write_history(course, student, lab, history)
                 changed.append(student)
-    return changed
+    return changed, scored
 
 
 def unchosen(source: Source, students: Sequence[str]) -> list[str]:
@@ -92,14 +95,14 @@ def _best(sources: Sequence[Source], deadlines: Deadlines, student: str, history
         source.notebook_name: replace(scores[source.notebook_name], basis=_basis(source)) for source in sources
     }
     best = max(ranks, key=ranks.__getitem__)
-    # A switch flags the graders' entries for review, so it waits until the time shows that it is needed.
+    # A switch gives the graders other answers to read, so it waits until the time shows that it is needed.
     return best if ranks[best].has_time else history.counted
 
 
 def _score_other_versions(
     sources: Sequence[Source], histories: dict[str, History], workers: Callable[[], Workers], rescore: bool
-) -> None:
-    """Score the versions that do not count, saving each student's history as soon as a version is complete."""
+) -> set[str]:
+    """Score the versions that do not count, and return their students. Each score is saved once it is complete."""
     course, lab = sources[0].course, sources[0].lab
     bases = {source.notebook_name: _basis(source) for source in sources}
 
@@ -112,6 +115,7 @@ def _score_other_versions(
                 yield name
 
     pending = {student: list(unscored(student, history)) for student, history in histories.items()}
+    students = {student for student, remaining in pending.items() if remaining}
     # Workers tell jobs apart by their students, so each round has one version per student.
     while names := {student: remaining.pop() for student, remaining in pending.items() if remaining}:
         scores = {source.notebook_name: dict(_run(source, names, workers)) for source in sources}
@@ -122,12 +126,18 @@ def _score_other_versions(
                 version.work, version.seen = work, now()
             version.scores = {notebook: by_student[student] for notebook, by_student in scores.items()}
             write_history(course, student, lab, histories[student])
+    return students
 
 
 def _run(source: Source, names: dict[str, str], workers: Callable[[], Workers]) -> Iterator[tuple[str, Score]]:
     """Yield the score of one notebook in each student's named version. Like a grade, it is retried alone if need be."""
     refused, retries = [], []
-    unknown = Score(_basis(source), 0.0, sum(question.points for question in source.questions))
+
+    def score(job: Prepared | Refused, result: Result | NoResult | None = None) -> Score:
+        checks: dict[str, float | None] = dict.fromkeys(question.grade_id for question in source.questions)
+        if isinstance(job, Prepared) and isinstance(result, Result):
+            checks |= {grade.grade_id: grade.points for grade in job.grades(result)}
+        return Score(_basis(source), job.digest, checks)
 
     def jobs(students: Sequence[str]) -> Iterator[Prepared]:
         for student in students:
@@ -135,14 +145,9 @@ def _run(source: Source, names: dict[str, str], workers: Callable[[], Workers]) 
             folder = version_folder(source.course, student, names[student])
             job = prepare(source, student, submission_of(source, student, folder))
             if isinstance(job, Refused):
-                refused.append(student)
+                refused.append(job)
             else:
                 yield job
-
-    def score(job: Prepared, result: Result) -> Score:
-        grades = job.grades(result)
-        undecided = sum(grade.max_points for grade in grades if grade.points is None)
-        return replace(unknown, earned=sum(grade.points or 0.0 for grade in grades), undecided=undecided)
 
     for job, outcome in workers().run(jobs(list(names))):
         if isinstance(outcome, NoResult) or _needs_retry(job, outcome):
@@ -153,9 +158,9 @@ def _run(source: Source, names: dict[str, str], workers: Callable[[], Workers]) 
         [(job, outcome)] = workers().run(iter([retry.with_questions(retry.job.questions, alone=True)]))
         if isinstance(outcome, NoResult) and outcome.cluster_fault:
             raise ClusterError(f"The cluster could not finish grading {job.student}: {outcome.reason}. {RESUME_HINT}")
-        yield job.student, unknown if isinstance(outcome, NoResult) else score(job, outcome)
-    for student in refused:
-        yield student, unknown
+        yield job.student, score(job, outcome)
+    for refusal in refused:
+        yield refusal.student, score(refusal)
 
 
 def _needs_retry(job: Prepared, result: Result) -> bool:

@@ -12,5 +12,6 @@ reply can express only what the student's own code could have done anyway.
 - function_runner.py   calling functions, and methods of objects that are not nodes
 - rerun.py             repeating a counterexample with the real classes, as a notebook would
 - collected_check.py   `ds101 check` on a collected submission
+- hidden_reads.py      reporting which code in a notebook's kernel opens the assignment's hidden files
 - request_handler.py   serving the requests on one connection
 """

@@ -10,8 +10,6 @@ input, keyed by the IDs of their graded cells. The flags are:
 - `checks`: Functions from the lab's checks run here, next to the student's code. They may start processes and threads.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import os
@@ -20,6 +18,7 @@ import select
 import signal
 import socket
 import sys
+import threading
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import NamedTuple
@@ -31,6 +30,7 @@ from autograder.inside.seccomp import confine, hide_memory, program
 from autograder.inside.solution import Solution, describe_load_error
 from ds101.introspection.module_names import reset_main
 from ds101.processes.pidfd import open_pidfd
+from ds101.world.watchdog import SAMPLE_INTERVAL, limit_variables
 
 GC_THRESHOLD = 20_000  # allocations. With the default, encoding one large state triggers several collections.
 
@@ -125,9 +125,20 @@ class ForkServer:
             except OSError as error:
                 _refuse(connection, error)
             else:
+                if single_process or self.checks:  # An ordinary notebook's cells have no such limit.
+                    signal.signal(signal.SIGPROF, _sample_size)
+                    _sample_size()
                 RequestHandler(connection, frames, lambda: Solution(*self.solutions[solution])).serve()
         finally:
             os._exit(0)
+
+
+def _sample_size(*_: object) -> None:
+    """Limit a running handler's variables as the watchdog does, whose thread may be forbidden here."""
+    try:
+        limit_variables(threading.get_ident())
+    finally:
+        signal.setitimer(signal.ITIMER_PROF, SAMPLE_INTERVAL)  # A repeating timer could interrupt a slow sample.
 
 
 def _refuse(connection: socket.socket, error: OSError) -> None:
@@ -139,7 +150,7 @@ def _refuse(connection: socket.socket, error: OSError) -> None:
 def _hello(frames: Frames) -> Hello:
     try:
         hello = unpack(frames.next(), Request)
-    except (EOFError, OSError):
+    except EOFError, OSError:
         return Hello("calls")
     return hello if isinstance(hello, Hello) else Hello("calls")
 

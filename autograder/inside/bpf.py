@@ -9,8 +9,6 @@ import it.
 4
 """
 
-from __future__ import annotations
-
 import errno
 import struct
 import sys

@@ -1,7 +1,5 @@
 """The program that runs `ds101 check` on a collected submission. It is never used for a grade."""
 
-from __future__ import annotations
-
 import pickle
 import sys
 from pathlib import Path

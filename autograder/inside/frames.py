@@ -1,7 +1,5 @@
 """Framing between the judge and a sandbox. A frame is a 4-byte big-endian length followed by a body."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Calls to parts that are not nodes: functions, and methods of objects whose state comes with each request."""
 
-from __future__ import annotations
-
 import importlib
 import io
 import os
@@ -12,7 +10,7 @@ from typing import Any
 from autograder.inside.protocol import Call, CallCourseFunction, Raised, Returned
 from autograder.inside.solution import Solution
 from ds101.canonical.binary import from_bytes, snapshot, to_bytes
-from ds101.explorer.hash_perturbation import perturbed_hashes
+from ds101.explorer.handlers.hash_perturbation import perturbed_hashes
 
 NO_STATE = b""
 
@@ -32,7 +30,7 @@ def call_part(solution: Solution, call: Call) -> Returned | Raised:
                 value = getattr(instance, call.method)(*arguments)
         constants.check()
         return Returned(to_bytes(to_builtin(value), keeps_order=True), _state_of(instance, call.keeps_order))
-    except (SystemExit, KeyboardInterrupt):
+    except SystemExit, KeyboardInterrupt:
         os._exit(1)
     except BaseException as error:
         return solution.raised(error)
@@ -53,8 +51,9 @@ def to_builtin(value: Any) -> Any:
     for kind in (list, tuple, set, frozenset):
         if isinstance(value, kind):
             return kind(map(to_builtin, value))
-    if isinstance(value, dict):
-        return {to_builtin(key): to_builtin(item) for key, item in value.items()}
+    for mapping in (dict, frozendict):
+        if isinstance(value, mapping):
+            return mapping({to_builtin(key): to_builtin(item) for key, item in value.items()})
     return str.__str__(value) if isinstance(value, str) else value
 
 

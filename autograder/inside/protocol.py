@@ -6,8 +6,6 @@ Hello(mode='incarnation', solution='check')
 The judge trusts nothing: a frame has a maximum size, and it either decodes to one of these types or is rejected.
 """
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 import msgspec

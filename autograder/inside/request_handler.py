@@ -1,7 +1,5 @@
 """The sandbox's side of a connection, which serves requests until the judge closes it."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable
 
@@ -55,7 +53,7 @@ class RequestHandler:
         while True:
             try:
                 request = unpack(self.frames.next(), Request)
-            except (EOFError, OSError):
+            except EOFError, OSError:
                 return
             self.send(self._handle(request))
 
@@ -64,7 +62,7 @@ class RequestHandler:
         frame = pack(reply)
         if len(frame) > MAX_FRAME_BYTES:
             message = f"One call of your code produced more than {MAX_FRAME_BYTES >> 20} MiB of data."
-            frame = pack(Raised(("Mistake",), message, "ds101.errors", None, CrashKind.MISTAKE))
+            frame = pack(Raised(("TooMuchData",), message, "ds101.errors", None, CrashKind.TOO_MUCH_DATA))
         self.connection.sendall(frame)
 
     def _handle(self, request: Request) -> Reply:

@@ -1,7 +1,5 @@
 """The storage of a running node, which encodes each value only in the form that the judge will receive."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import lru_cache

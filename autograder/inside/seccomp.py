@@ -9,8 +9,6 @@ The process installs the filter itself, and its children cannot remove it. If th
 here raise `OSError`, and the caller must not run student code.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import platform

@@ -1,7 +1,5 @@
 """Loading and describing a student's parts in a fresh sandboxed process."""
 
-from __future__ import annotations
-
 import pickle
 from contextlib import ExitStack
 from functools import cached_property

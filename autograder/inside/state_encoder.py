@@ -9,8 +9,6 @@ Most of a large state consists of lists, dicts and records, such as the entries 
 here, without the reduce protocol. A value that contains nothing unusual also needs no test that it can be copied.
 """
 
-from __future__ import annotations
-
 import copyreg
 from collections.abc import Mapping
 from enum import Enum

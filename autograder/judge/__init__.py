@@ -21,7 +21,10 @@ get stubs that send each event to a sandbox and apply the effects that come back
 - scoring.py            grading one question
 - failing_steps.py      finding the first failing step of a task that lost points, for the class report
 - cell_tests.py         scoring an ordinary nbgrader test by its cell's outputs
+- cell_results.py       reading such a test's result from its last value, or from a test runner's summary
+- cell_code.py          what such a test's code says about the meaning of its outputs
 - cell_test_holds.py    holding a failed ordinary test for manual review unless the code ran and is wrong
+- hidden_data.py        holding a submission that reads hidden files, and withholding outputs that may show them
 - interruptions.py      flagging a grade for manual review if the solution needs a cell that did not finish
 - notebook.py           running a whole notebook and grading the solutions that it exports
 """

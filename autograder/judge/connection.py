@@ -4,15 +4,13 @@ Everything that arrives is untrusted. Unless it is a valid reply within the prot
 and an error is raised.
 """
 
-from __future__ import annotations
-
 import re
 import select
 import socket
 import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from autograder.inside.frames import FrameError, Frames
 from autograder.inside.protocol import (
@@ -42,7 +40,6 @@ UNSOLICITED_REPLY = "the sandboxed process sent a reply before it had received a
 SEPARATOR = "|"
 NODES = tuple(f"n{number}" for number in range(1, 10))  # Each node gets its own sandbox in each parallel world.
 NUMBERED_NODE = re.compile(r"n[0-9]+")
-ReplyT = TypeVar("ReplyT")
 
 
 def endpoint_for(path: str, solution: str) -> str:
@@ -144,7 +141,7 @@ class Connection:
             self.close()
             raise ProtocolError(UNSOLICITED_REPLY)
 
-    def ask(
+    def ask[ReplyT](
         self,
         request: Any,
         reply_type: type[ReplyT] | tuple[type[ReplyT], ...],
@@ -235,7 +232,7 @@ class Connection:
         except TimeoutError:
             self.close()
             raise HandlerStuck from None
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self.close()
             raise SandboxExited(EXITED) from None
         except FrameError as error:
@@ -249,7 +246,7 @@ class Connection:
         """True if a reply has arrived or the connection has ended."""
         try:
             return self.frames.has_buffered_data or bool(select.select([self.socket], [], [], 0)[0])
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return True
 
     @property

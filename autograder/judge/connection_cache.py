@@ -4,8 +4,6 @@ A node's incarnation ends when the next one starts at the same endpoint. A close
 demand.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from typing import Any

@@ -1,23 +1,22 @@
 """Applying the effects of a sandboxed handler (messages, timers, storage writes and log lines), within limits."""
 
-from __future__ import annotations
-
 import pickle
 import time
 from collections.abc import Callable
 from functools import lru_cache
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from cloudpickle import DEFAULT_PROTOCOL
 
 from autograder.judge.untrusted_text import MAX_SHOWN, printable, trusted_location
 from autograder.judge.values import opaque
-from ds101.errors import HANDLER_TIMEOUT, Mistake
-from ds101.explorer.recording_context import RecordingContext
+from ds101.errors import HANDLER_TIMEOUT, Mistake, TooMuchData
+from ds101.explorer.handlers.recording_context import RecordingContext
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, decode_body
 from ds101.model.node import Node
+from ds101.model.size_limits import MAX_ENCODED_BYTES
 from ds101.simulation.simulated_node import SimulatedNode
 from ds101.world.blocking import count_call
 from ds101.world.effects import (
@@ -33,15 +32,13 @@ from ds101.world.effects import (
 )
 from ds101.world.handler_run import NodeContext
 
-MAX_STEP_BYTES = 4 << 20  # the data that one step sends, stores or logs, and also the size of one state
 MAX_TOTAL_BYTES = 512 << 20  # the data that this process keeps for one simulation, or for the searches between two
 MAX_STORAGE_KEYS = 10_000
 DECODE_CACHE_SIZE = 256  # messages
 MAX_SMALL_BODY = 8 << 10  # bytes
-ResultT = TypeVar("ResultT")
 
 
-def apply_effects(node: Node, types: tuple[type[Any], ...], effects: list[Effect]) -> None:
+def apply_effects(node: Node, types: tuple[Any, ...], effects: list[Effect]) -> None:
     """Apply a handler's effects in the order in which it requested them.
 
     Args:
@@ -107,10 +104,10 @@ class MemoryQuota:
         self.remaining = MAX_TOTAL_BYTES
 
     def take(self, size: int) -> None:
-        """Charge one step's bytes to the quota. Raise `Mistake` if the step or the total is too large."""
+        """Charge one step's bytes to the quota. Raise an error if the step or the total is too large."""
         self.remaining -= size
-        if size > MAX_STEP_BYTES:
-            raise Mistake(f"One event sent, stored or logged more than {MAX_STEP_BYTES >> 20} MiB.")
+        if size > MAX_ENCODED_BYTES:  # This limits both the effects of a step and a state.
+            raise TooMuchData(f"One event sent, stored or logged more than {MAX_ENCODED_BYTES >> 20} MiB.")
         if self.remaining < 0:
             raise Mistake(f"The nodes sent and stored more than {MAX_TOTAL_BYTES >> 20} MiB in total.")
 
@@ -129,7 +126,7 @@ def _send(node: Node, kind: Any, effect: OutgoingMessage) -> None:
         node.send(effect.to, message)  # This raises the usual error for an unknown receiver.
 
 
-def _cached_by_body(function: Callable[[Any, bytes], ResultT]) -> Callable[[Any, bytes], ResultT]:
+def _cached_by_body[ResultT](function: Callable[[Any, bytes], ResultT]) -> Callable[[Any, bytes], ResultT]:
     """Cache the results for many small bodies, but only for the latest large one, which is enough for a broadcast."""
     small, large = lru_cache(DECODE_CACHE_SIZE)(function), lru_cache(1)(function)
     return lambda kind, body: small(kind, body) if len(body) <= MAX_SMALL_BODY else large(kind, body)

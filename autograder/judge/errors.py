@@ -1,7 +1,5 @@
 """Errors from sandboxed code. Student code may raise anything, so the judge converts it to an exception of its own."""
 
-from __future__ import annotations
-
 import re
 
 from autograder.inside.protocol import Raised

@@ -6,8 +6,6 @@ the model checker would run them. Hiding the model checker from the node is not 
 catch the resulting error. A difference costs no points, but the grade is held for manual review.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 from typing import Any
@@ -120,13 +118,13 @@ def _observable(effects: list[Effect], state: bytes) -> str | None:
         ]
         timers = [(effect.key, effect.low, effect.high) for effect in effects if isinstance(effect, TimerRequest)]
         return _unordered((saved, sent, timers, decode_plain(state)))
-    except (ProtocolError, msgspec.DecodeError, RecursionError):  # This is reported when the effects are applied.
+    except ProtocolError, msgspec.DecodeError, RecursionError:  # This is reported when the effects are applied.
         return None
 
 
 def _unordered(value: Any) -> str:
     """Return a string that is the same for values that differ only in the order of their items."""
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         value = list(value.items())
     if isinstance(value, (list, tuple, set, frozenset)):
         items = sorted(map(_unordered, value))

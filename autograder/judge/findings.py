@@ -1,7 +1,5 @@
 """Asking a sandbox for the beginners' mistakes in a solution. The answer affects only the feedback, never a score."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -10,8 +10,6 @@ sets would iterate in the same order. The exception is a simulation with more th
 sandboxes and are always copied.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from typing import NamedTuple

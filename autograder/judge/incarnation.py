@@ -4,8 +4,6 @@ In a simulation, only the handler runs that are not in `autograder.judge.handler
 rarely repeats itself is cached only while it is idle, that is, while it keeps receiving the same events.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from typing import Any

@@ -4,8 +4,6 @@ If a cell stops halfway, the rest of its definitions are missing, and correct co
 says nothing about the student's work, so it is held for manual review.
 """
 
-from __future__ import annotations
-
 import re
 import symtable
 from collections.abc import Iterator, Mapping, Sequence
@@ -102,7 +100,7 @@ def global_names(source: str) -> tuple[frozenset[str], frozenset[str]]:
     """Return the global names that a cell binds or modifies, and those that it uses."""
     try:
         module = symtable.symtable(MAGIC.sub(r"\1pass", source), "cell", "exec")
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return frozenset(map("".join, BINDING.findall(source))), frozenset()
     binds = {symbol.get_name() for symbol in module.get_symbols() if symbol.is_assigned() or symbol.is_imported()}
     uses = {name for magic in MAGIC.finditer(source) for name in re.findall(r"\w+", magic[0])}  # as in %time f()

@@ -1,7 +1,5 @@
 """Running a whole notebook and grading the solutions that its graded cells export. This runs in the judge's process."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -31,13 +29,14 @@ from autograder.judge.cell_test_holds import hold_unclear_tests
 from autograder.judge.cell_tests import grade_test
 from autograder.judge.errors import ProtocolError
 from autograder.judge.failing_steps import with_failing_steps
+from autograder.judge.hidden_data import Exposure, find_exposure
 from autograder.judge.interruptions import hold_interrupted
 from autograder.judge.sandbox_pool import SandboxPool
 from autograder.judge.scoring import judge_in_pool, with_dependency_hints
 from autograder.judge.solution import Solution, read_solution
 from autograder.judge.untrusted_text import printable
 from autograder.notebooks.sanitize import sanitize_outputs
-from autograder.sandbox.notebook_runner import CellRun, ExecutedNotebook, run_notebook
+from autograder.sandbox.notebook_runner import CellRun, ExecutedNotebook, grade_id_of, run_notebook
 from ds101.checking.export_solution import MIME
 from ds101.checking.loading.missing_packages import WARNING_PATTERN
 from ds101.labs.specification import find_lab
@@ -66,8 +65,8 @@ def execute(job: Job) -> Result:
     # The secret may be newer than the submission's time, so the notebook must not be able to read code from it.
     files = [(name, content) for name, content in job.files if name != SUBMISSION_SECRET]
     executed = run_notebook(job.notebook, files, job.limits, job.isolation, job.imports, sources)
-    missing_packages = _missing_packages(executed.notebook)
-    tested = tuple(_grade_tests(job, executed))
+    exposure = find_exposure(job, executed.notebook)
+    tested = tuple(_grade_tests(job, executed, exposure))
     tested = hold_unclear_tests(executed.notebook, job.tests, tested, job.provided, executed.runs)
     if executed.kernel_answered:
         grades = judge_notebook(
@@ -81,13 +80,15 @@ def execute(job: Job) -> Result:
             executed.runs,
         )
         by_name = {grade.grade_id: grade for grade in (*grades, *tested)}
-        grades = tuple(by_name[question.grade_id] for question in job.questions)
+        grades = exposure.hold(by_name[question.grade_id] for question in job.questions)
     else:  # A kernel that does not start is not the student's fault.
         grades = tuple(without_verdicts(question, None, " ".join(executed.notes)) for question in job.questions)
     overloaded = executed.overloaded and any(grade.points is None or not grade.verdicts for grade in grades)
     overloaded |= executed.overloaded and any(grade.points != grade.max_points for grade in tested)
+    exposure.withhold(executed.notebook)
+    missing_packages = _missing_packages(executed.notebook)
     for cell in executed.notebook.cells:
-        if _name_of(cell) in sources:
+        if grade_id_of(cell) in sources:
             cell.outputs = []  # A traceback quotes the hidden tests.
     sanitized = sanitize_outputs(remove_solutions(executed.notebook))
     content = nbformat.writes(sanitized).encode()
@@ -95,10 +96,10 @@ def execute(job: Job) -> Result:
     return Result(job.student, job.lab, content, grades, notes, time.monotonic() - started, overloaded)
 
 
-def _grade_tests(job: Job, executed: ExecutedNotebook) -> Iterator[QuestionGrade]:
+def _grade_tests(job: Job, executed: ExecutedNotebook, exposure: Exposure) -> Iterator[QuestionGrade]:
     """Grade the ordinary tests among a job's questions. A cell that never ran has no errors, but has not passed."""
     tests = {test.grade_id: test for test in job.tests}
-    numbers = {_name_of(cell): number for number, cell in enumerate(executed.notebook.cells, 1)}
+    numbers = {grade_id_of(cell): number for number, cell in enumerate(executed.notebook.cells, 1)}
     for question in job.questions:
         if not question.is_test:
             continue
@@ -106,13 +107,9 @@ def _grade_tests(job: Job, executed: ExecutedNotebook) -> Iterator[QuestionGrade
         if (run := executed.runs.get(number, CellRun())).finished:
             outputs = executed.notebook.cells[number - 1].outputs
             test = tests[question.grade_id]
-            yield grade_test(question, test, outputs, run, alone=job.alone)
+            yield grade_test(question, test, outputs, run, alone=job.alone, has_hidden_data=number in exposure.cells)
         else:
             yield needs_manual_review(question, " ".join(executed.notes) or "The test did not run.")
-
-
-def _name_of(cell: NotebookNode) -> str:
-    return str(cell.metadata.get("nbgrader", {}).get("grade_id", ""))
 
 
 def _missing_packages(notebook: NotebookNode) -> list[str]:
@@ -150,7 +147,7 @@ def judge_notebook(
     """
     if not questions:
         return ()
-    cells = {_name_of(cell): cell for cell in notebook.cells}
+    cells = {grade_id_of(cell): cell for cell in notebook.cells}
     tasks = [(question, *_find_solution(cells.get(question.grade_id), notes)) for question in questions]
     if parallel_questions == 1 or len(tasks) < 2:
         grades = _judge(tasks, limits, isolation, alone)

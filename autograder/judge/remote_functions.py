@@ -1,7 +1,5 @@
 """The sandboxed counterpart of `IsolatedWorker`, which runs the course's own functions next to a student's part."""
 
-from __future__ import annotations
-
 import pickle
 import time
 from collections.abc import Callable
@@ -116,7 +114,7 @@ class SandboxedProcess:
             time.sleep(POLL_INTERVAL)
         try:
             reply = self.connection.receive(HANDLER_TIMEOUT)
-        except (SandboxExited, HandlerStuck, ProtocolError, SandboxLost):
+        except SandboxExited, HandlerStuck, ProtocolError, SandboxLost:
             self.exit_code = KILLED
             return KILLED
         if isinstance(reply, RaisedInside):

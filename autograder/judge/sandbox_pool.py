@@ -6,8 +6,6 @@ The judge owns the listeners. A sandbox inherits one listener and nothing else, 
 initiate any. A sandbox that exits is replaced on the next connection.
 """
 
-from __future__ import annotations
-
 import pickle
 import platform
 import select
@@ -174,7 +172,7 @@ def _cpu_seconds(process: psutil.Process) -> float:
     """Return the CPU time of one process, with nanosecond resolution if the system provides it."""
     try:
         return int(Path(f"/proc/{process.pid}/schedstat").read_text(encoding="utf-8").split()[0]) / 1e9
-    except (OSError, ValueError, IndexError):
+    except OSError, ValueError, IndexError:
         with suppress(psutil.Error):
             times = process.cpu_times()
             return float(times.user + times.system)

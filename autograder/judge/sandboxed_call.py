@@ -4,8 +4,6 @@ The course's nodes use a stub just as they would use the student's code. An obje
 judge never decodes.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar

@@ -4,8 +4,6 @@ A stub works in all three runtimes, like any other node. In the explorer, each h
 judge keeps as bytes. In the other runtimes, an incarnation lives in the sandbox from its start until it crashes.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable, Iterable, Mapping
 from keyword import iskeyword
@@ -32,7 +30,7 @@ from autograder.judge.incarnation import Incarnation, SimulatedIncarnation
 from autograder.judge.untrusted_text import printable
 from autograder.judge.values import Opaque, decode_plain, opaque
 from ds101.errors import Mistake
-from ds101.explorer.recording_context import ClockOrDrawError, RecordingContext
+from ds101.explorer.handlers.recording_context import ClockOrDrawError, RecordingContext
 from ds101.model.messages import Message, body_of
 from ds101.model.node import Node, on
 from ds101.processes.launcher import preload

@@ -4,8 +4,6 @@ In the grading kernel, `check` writes the pickled solution to its cell's output
 (see `ds101.checking.export_solution`).
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import sys
@@ -65,7 +63,7 @@ def read_solution(output: Mapping[str, Any]) -> Solution | None:
     try:
         exported = msgspec.convert(output[MIME], _Output)
         pickled = base64.b64decode(exported.parts, validate=True)
-    except (msgspec.ValidationError, binascii.Error, ValueError, RecursionError):
+    except msgspec.ValidationError, binascii.Error, ValueError, RecursionError:
         raise ProtocolError("the cell's output is not a valid solution") from None
     if len(pickled) > MAX_SOLUTION_BYTES:
         raise ProtocolError(f"the solution is larger than {MAX_SOLUTION_BYTES >> 20} MiB")

@@ -1,7 +1,5 @@
 """A time limit that interrupts a block of the judge's code, whatever that code is waiting for."""
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Iterator

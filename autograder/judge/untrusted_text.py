@@ -1,7 +1,5 @@
 """Sanitizing text from a sandbox, so that it is safe to display and reveals no file other than the student's own."""
 
-from __future__ import annotations
-
 import linecache
 import re
 from collections.abc import Mapping

@@ -7,8 +7,6 @@
 Role.LEADER
 """
 
-from __future__ import annotations
-
 import struct
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -181,11 +179,13 @@ class _Decoder:
             yield self.value(key, depth), self.value(value, depth)
 
     def _read_o(self, parts: list[Any], depth: int) -> Any:
-        """Decode an object. Only messages, timers and call outcomes are ever constructed."""
+        """Decode an object. Only frozen dicts, messages, timers and call outcomes are ever constructed."""
         constructor, arguments, state, items, pairs = parts
         if constructor != _NEWOBJ or items is not None or pairs is not None:
             return self._foreign(parts, depth)
         name = arguments[1][1]
+        if name == "builtins:frozendict":
+            return frozendict(self.value(arguments[2], depth))
         event_type = self.types.get(name.rpartition(":")[2])
         if name in _OUTCOMES:
             return _outcome(_OUTCOMES[name], self.value(state, depth))
@@ -210,7 +210,7 @@ class _Decoder:
                 self.value(part, depth)
         try:
             name = str(arguments[1][1] if constructor == _NEWOBJ else constructor)
-        except (LookupError, TypeError):
+        except LookupError, TypeError:
             name = "object"
         return _foreign_named(name)
 

@@ -8,8 +8,6 @@ With `--replay-lines`, it fails if a correct solution fails the replay line in a
 fails if most trials of an aimed stage miss their situation with a correct solution, or with one of the given files.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from functools import partial

@@ -1,7 +1,5 @@
 """Shrinking a case so that it still breaks the same rules. A report's shrinking may drift to a different one."""
 
-from __future__ import annotations
-
 import msgspec
 
 from autograder.mutants.counterexamples import (
@@ -19,8 +17,8 @@ from ds101.checks.result import CheckResult, broken, holds
 from ds101.labs.specification import Property
 from ds101.shrink import shrink
 from ds101.trials import Run
-from ds101.trials.shrink_budget import ShrinkBudget
-from ds101.trials.shrinking import Shrinker
+from ds101.trials.shrinking.shrink_budget import ShrinkBudget
+from ds101.trials.shrinking.shrinker import Shrinker
 
 # Larger budgets gain little, because the search tries small cases and trials first.
 MAX_RUNS, MAX_WORK = 8, 20_000

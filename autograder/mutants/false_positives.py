@@ -1,7 +1,5 @@
 """The search for false positives. A correct solution must never break a property, however busy the machine is."""
 
-from __future__ import annotations
-
 import multiprocessing
 from collections.abc import Iterator
 from contextlib import contextmanager

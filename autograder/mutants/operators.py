@@ -11,8 +11,6 @@ to a number, swap `+` and `-`, omit one recipient of a broadcast, and empty or s
 drop an operand of `and` or `or`, and flip a Boolean constant. In a notebook's source, they change only solution cells.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 import re

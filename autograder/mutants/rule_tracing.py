@@ -1,7 +1,5 @@
 """Finding out which of a property's rules reported a violation, by watching its check run."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Callable

@@ -14,8 +14,6 @@ There are two kinds of rule. Neither is named after a line number or a message, 
 ['durability', 'durability > verdict', 'durability > lost_writes']
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect

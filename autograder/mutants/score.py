@@ -4,12 +4,9 @@ In a lab whose parts are nodes, mutants are checked by simulation and model chec
 An inconclusive result counts as caught, because it does not get full points without manual review.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from random import Random
-from typing import TypeVar
 
 from autograder.mutants import designs, equivalent_changes
 from autograder.mutants.operators import changes_of
@@ -17,7 +14,6 @@ from autograder.mutants.runner import Task, run_in_workers, run_task
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import judge_in_stages
 
-T = TypeVar("T")
 SIMULATION, IN_MEMORY = frozenset({"simulation"}), frozenset({"orders", "simulation"})
 MIN_CAUGHT = 0.98  # The share of the mutants that must be caught.
 # These labs grade only outcomes, which many small changes to a protocol never affect. Their score would mean nothing.
@@ -55,7 +51,7 @@ def buggy_changes(lab: str, solution: str, sample: int = 0) -> list[str]:
     return seeded_sample(changes, sample, seed=f"{lab} {solution}")
 
 
-def seeded_sample(items: Sequence[T], size: int, seed: str) -> list[T]:
+def seeded_sample[T](items: Sequence[T], size: int, seed: str) -> list[T]:
     """Return up to `size` items that depend only on the seed, or all items if `size` is 0."""
     return Random(seed).sample(items, min(size, len(items))) if size else list(items)
 

@@ -1,7 +1,5 @@
 """Naming cells as formgrader shows them. The judge counts all cells, but formgrader shows only execution counts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ The sanitizer removes all MathML, because other markup can hide in it. Each form
 placeholder while the HTML is sanitized, and inserted afterward with only the elements and attributes listed here.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Callable, Mapping

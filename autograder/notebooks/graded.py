@@ -5,8 +5,6 @@ cell are replaced by the judge's report. Instructors and students read this note
 so the student's text must not contain active content.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from html import escape
 

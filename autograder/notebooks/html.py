@@ -11,8 +11,6 @@ are those of ds101's diagrams and cards.
 '\x1b[31mred\x1b[0m text'
 """
 
-from __future__ import annotations
-
 import functools
 import re
 import secrets

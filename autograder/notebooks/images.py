@@ -1,7 +1,5 @@
 """Images in Markdown cells: pasted attachments, inline data, and files submitted with the notebook."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Validating a kernel's outputs against the notebook format, and truncating them to a size limit."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import suppress
@@ -87,7 +85,7 @@ def _merge_streams(outputs: Iterator[NotebookNode]) -> Iterator[NotebookNode]:
 def _size(output: Any) -> int:
     try:
         return len(json.dumps(output))
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         return UNSERIALIZABLE_SIZE
 
 

@@ -4,8 +4,6 @@ Everything else (outputs, most metadata, the format version and invalid IDs) is 
 mislead the later phases.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import warnings
@@ -91,7 +89,7 @@ def without_outputs(content: bytes) -> bytes:
     """Return a notebook without its outputs, or unchanged if it cannot be parsed."""
     try:
         return msgspec.json.encode(msgspec.json.decode(content.removeprefix(BOM_UTF8), type=_Notebook))
-    except (msgspec.DecodeError, RecursionError, ValueError):
+    except msgspec.DecodeError, RecursionError, ValueError:
         return content
 
 
@@ -116,7 +114,7 @@ def outline(content: bytes) -> bytes:
     """Return only the metadata of a notebook, its cells and its outputs, or nothing if that is malformed or huge."""
     try:
         kept = msgspec.json.encode(msgspec.json.decode(content.removeprefix(BOM_UTF8), type=_Outline))
-    except (msgspec.DecodeError, RecursionError, ValueError):
+    except msgspec.DecodeError, RecursionError, ValueError:
         return b""
     return kept if len(kept) <= MAX_BYTES else b""
 
@@ -132,7 +130,7 @@ def _parse(content: bytes) -> dict[str, Any]:
     except json.JSONDecodeError as error:
         problem = f"it is truncated or corrupted at line {error.lineno}"
         raise UnreadableNotebook(f"The notebook is not valid JSON: {problem}.") from None
-    except (RecursionError, ValueError, MemoryError):
+    except RecursionError, ValueError, MemoryError:
         raise UnreadableNotebook("The notebook is not valid JSON, or is too complex to parse.") from None
     if not isinstance(raw, dict):
         raise UnreadableNotebook("The file is not a notebook: it contains some other kind of JSON.")

@@ -5,8 +5,6 @@ course configuration also replaces nbconvert's filter with `markdown2html`, beca
 ds101 has not graded.
 """
 
-from __future__ import annotations
-
 import base64
 import copy
 import re

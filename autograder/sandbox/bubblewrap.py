@@ -6,8 +6,6 @@ that a single size limit covers both. It has no capabilities, no view of other p
 own loopback network.
 """
 
-from __future__ import annotations
-
 import os
 import site
 import sys

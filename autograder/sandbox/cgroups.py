@@ -5,8 +5,6 @@ With systemd, `systemd-run --user --scope -p Delegate=yes ds101 grade lab01` pro
 the limits less precise.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

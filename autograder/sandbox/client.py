@@ -3,8 +3,6 @@
 Student code can send arbitrary messages on the kernel's behalf, so no message is assumed to be well formed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

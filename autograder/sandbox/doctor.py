@@ -1,7 +1,5 @@
 """The findings of `ds101 doctor` about this machine's support for sandboxed grading."""
 
-from __future__ import annotations
-
 import os
 import platform
 import shutil

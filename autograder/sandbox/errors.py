@@ -1,7 +1,5 @@
 """The exceptions for an unavailable sandbox and for a job that does not finish."""
 
-from __future__ import annotations
-
 from ds101.errors import Ds101Error
 
 DOCTOR_HINT = "Run `ds101 doctor` on the grading machine, and then grade this submission again."

@@ -1,7 +1,5 @@
 """Searching a real sandbox for solutions and course files, for `ds101 doctor`."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -4,8 +4,6 @@ The process that creates a folder holds a lock on it, and the kernel releases th
 unlocked folder is therefore abandoned, and the next process that creates a folder removes it.
 """
 
-from __future__ import annotations
-
 import fcntl
 import functools
 import os

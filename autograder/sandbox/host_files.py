@@ -8,8 +8,6 @@ mounted only at its real path, and the symlinks that lead to it are recreated, s
 bypass a cover. Only the usual places are searched for copies. `ds101 doctor` searches everything (see exposure.py).
 """
 
-from __future__ import annotations
-
 import functools
 import os
 import re

@@ -6,8 +6,6 @@ later count that namespace's processes separately. Older kernels count all of th
 watchdog enforces the limit instead.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import re

@@ -1,7 +1,5 @@
 """Starting a program in a sandbox, and killing it together with all of its descendants."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -4,8 +4,6 @@ A cell that raises an exception does not stop the later cells. A cell that takes
 the interrupt, the kernel is killed and no further cells run. Outputs are truncated as they arrive.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import signal
@@ -308,3 +306,8 @@ def _manager(context: zmq.asyncio.Context, limits: Limits, isolation: Isolation)
         config=Config({"SandboxProvisioner": {**settings, "isolation": isolation}}),
         log=logging.getLogger("autograder.sandbox"),
     )
+
+
+def grade_id_of(cell: NotebookNode) -> str:
+    """Return the name that nbgrader has for a cell, or an empty string if it has none."""
+    return str(cell.metadata.get("nbgrader", {}).get("grade_id", ""))

@@ -4,8 +4,6 @@ Linux sends the parent-death signal, on which bubblewrap's `--die-with-parent` r
 Every child is therefore started from one thread that lives as long as this process.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Sequence

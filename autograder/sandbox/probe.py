@@ -1,7 +1,5 @@
 """Test once whether this machine can build the sandbox, and explain how to fix it if it cannot."""
 
-from __future__ import annotations
-
 import functools
 import os
 import re

@@ -1,7 +1,5 @@
 """A program's processes as seen from outside the sandbox: listing them, measuring their use, and killing them."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

@@ -6,8 +6,6 @@ and mounts, or have a history of kernel vulnerabilities (BPF, io_uring and userf
 error, and the program continues.
 """
 
-from __future__ import annotations
-
 import platform
 
 from autograder.inside import bpf

@@ -10,8 +10,6 @@ killed before it releases the inner one, the inner one waits forever. It runs no
 next grader process removes it with `kill_orphans`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import time

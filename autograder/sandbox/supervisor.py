@@ -5,8 +5,6 @@ session or environment. It kills all of its descendants when the program exits, 
 is a seccomp filter in hexadecimal. The script imports only the standard library, because it starts for every sandbox.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import signal
@@ -86,7 +84,7 @@ def _children() -> set[int]:
             with open(f"/proc/{name}/stat", "rb") as file:
                 if int(file.read().rpartition(b")")[2].split()[1]) == os.getpid():
                     children.add(int(name))
-        except (OSError, IndexError):  # The process has just exited, so it was not a child.
+        except OSError, IndexError:  # The process has just exited, so it was not a child.
             continue
     return children
 

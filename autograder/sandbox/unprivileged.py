@@ -6,8 +6,6 @@ the program's `readable` paths accessible to everyone. The program shares the co
 and its world-writable folders.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

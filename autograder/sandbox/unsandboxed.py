@@ -10,8 +10,6 @@ limited only in the folders that it was given. A process that changes its parent
 it.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -11,8 +11,6 @@ grading. Its code cannot start processes, and the kernel limits the address spac
 However, the sandbox can hold two or three processes, and together they can exceed the limit for up to a second.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 

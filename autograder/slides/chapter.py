@@ -1,7 +1,5 @@
 """A chapter's built notebook, in which a deck's directives look for cells."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass
@@ -37,7 +35,7 @@ class Chapter:
             self._text = "\n".join("".join(cell["source"]) for cell in cells)
             code = [cell for cell in cells if cell["cell_type"] == "code"]
             self.cells = [Cell("".join(cell["source"]), cell["outputs"]) for cell in code]
-        except (OSError, ValueError, KeyError, TypeError):
+        except OSError, ValueError, KeyError, TypeError:
             raise NotebookError(f"{notebook.name} is missing or damaged. Run `ds101 notebooks` to build it.") from None
 
     def index_of(self, text: str) -> int:

@@ -5,8 +5,6 @@ r"""Parsing a Markdown deck. `docs/instructors/slides.md` describes the format.
 ('Nodes share nothing', ['text'], 'Ask why.')
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import Literal

@@ -3,8 +3,6 @@
 Each function raises `LookupError` if the chapter does not have what the directive asks for.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from html import escape

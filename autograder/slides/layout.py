@@ -1,7 +1,5 @@
 """Arranging the text, picture and answer of each slide of a deck."""
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 from urllib.parse import unquote

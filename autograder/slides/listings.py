@@ -1,7 +1,5 @@
 """The code of a chapter's classes, methods and functions, selected by name."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from itertools import takewhile

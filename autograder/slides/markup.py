@@ -1,7 +1,5 @@
 """Rendering a deck's Markdown, with its formulas."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 

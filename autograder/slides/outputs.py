@@ -1,7 +1,5 @@
 """The figures, animations and results that a code cell has saved."""
 
-from __future__ import annotations
-
 import base64
 import mimetypes
 import re
@@ -84,7 +82,7 @@ def figure(image: Tag) -> Element:
     del image["style"]
     try:
         width, height = float(str(image["width"])), float(str(image["height"]))
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         width, height = 640, 320
     style = f"--width:{width * ENLARGEMENT:.0f}px;--height:{height * ENLARGEMENT:.0f}px"
     return Element(f'<figure style="{style}">{image}</figure>', is_picture=True, fits_beside_text=height > TALL * width)

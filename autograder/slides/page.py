@@ -1,7 +1,5 @@
 """A slide, and the self-contained HTML file that presents a deck."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from html import escape
 from pathlib import Path

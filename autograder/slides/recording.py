@@ -4,8 +4,6 @@ A live view is saved before its first step, because the kernel computes the run 
 plays offline, a separate process runs the chapter's cells up to that view and records the simulation without faults.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Choosing each chapter's deck, and writing its HTML file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from pathlib import Path
@@ -9,7 +7,7 @@ from pathlib import Path
 import typer
 
 from autograder.builder import Source, sources
-from autograder.grading.folders import replacing
+from autograder.grading.files.folders import replacing
 from autograder.installation import DECKS, OWN_DECKS
 from autograder.slides.chapter import Chapter
 from autograder.slides.deck import DeckError

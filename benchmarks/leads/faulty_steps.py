@@ -1,7 +1,5 @@
 """Find the faulty steps of a run: those at which the reference solution would act differently in the same state."""
 
-from __future__ import annotations
-
 import io
 import pickle
 from collections.abc import Mapping

@@ -4,8 +4,6 @@
 Pages keep their paths from the repository, so the same relative links work in both places.
 """
 
-from __future__ import annotations
-
 import gc
 import re
 import shutil

@@ -3,8 +3,6 @@
 Typer's own Markdown generator is not used, because it truncates summaries and ignores the grouping by audience.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Iterator

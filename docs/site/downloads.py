@@ -1,7 +1,5 @@
 """Download the pinned npm packages and wheels that the site needs, and cache them in `build/site-cache`."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import shutil
@@ -49,7 +47,7 @@ def program(name: str) -> str:
     """Return the path of `npm` or `node`, or exit with instructions for installing them."""
     return shutil.which(name) or sys.exit(
         f"Building the site needs Node.js and npm, but `{name}` was not found. "
-        "Install them, for example with `sudo apt-get install npm` or `brew install node`, and try again."
+        "Install Node.js 26 or newer from https://nodejs.org, and try again."
     )
 
 

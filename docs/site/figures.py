@@ -4,8 +4,6 @@ An image cannot see the page, but its `prefers-color-scheme` is the page's `colo
 colors that are meant for inline use, so they are rewritten. Drawings without dark colors are marked for `site.css`.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A Sphinx extension that converts formulas to MathML during the build, so that pages need no script to show them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from latex2mathml.converter import convert

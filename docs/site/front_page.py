@@ -4,8 +4,6 @@ It also lets a page choose a file in `templates/` with `template: NAME.html` in 
 and lab its neighbors on the weekend path and in the full course.
 """
 
-from __future__ import annotations
-
 from html import escape
 from inspect import getsource
 from pathlib import Path

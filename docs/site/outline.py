@@ -1,7 +1,5 @@
 """The outline of the course on the site, in which each lab is listed under its chapter."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ds101.course_map import Unit, course_map

@@ -9,8 +9,6 @@ page only looks up the result (static/puzzle_graph.js). A graph has these tables
 - `transitions`: one of `moves`, followed by its `steps`.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 from collections import deque
@@ -22,7 +20,7 @@ from typing import Any
 
 from downloads import ROOT, cached
 
-from ds101.explorer.space import StateFeatures
+from ds101.explorer.spaces.space import StateFeatures
 from ds101.explorer.stepper import Move, Position, Stepper
 from ds101.puzzles.hints import hints_for
 from ds101.puzzles.level import load

@@ -1,7 +1,5 @@
 """A Sphinx extension that gives the Puzzles page its levels and their graphs, which puzzle_graphs.py computes."""
 
-from __future__ import annotations
-
 import hashlib
 from base64 import b64encode
 from pathlib import Path

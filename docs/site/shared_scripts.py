@@ -4,8 +4,6 @@ In a notebook, each animation and widget carries its own copy of the viewer. One
 outputs, so a page needs it only once, after the last of them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Compiling cells, and keeping their source for tracebacks and `inspect`."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import io
@@ -56,8 +54,7 @@ class Cell:
 
     def may_define(self, cls: type) -> bool:
         """Return whether the cell has a class statement with this class's name and first line."""
-        line = vars(cls).get("__firstlineno__")  # This is missing before Python 3.13.
-        return any(name == cls.__name__ and line in (None, first) for name, first in self._classes)
+        return (cls.__name__, vars(cls).get("__firstlineno__")) in self._classes
 
 
 def _first_line(node: ast.ClassDef) -> int:

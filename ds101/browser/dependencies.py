@@ -3,17 +3,21 @@
 >>> [step["index"] for step in plan(["a = 1", "b = 2", "c = a", "print(c)"])]
 [0, 2, 3]
 
-The analysis reads bytecode, in which the compiler has already resolved the scopes and ordered the operations. It does
-not see a cell that only changes an existing object, as in `items.append(1)`.
+The analysis reads bytecode, in which the compiler has already resolved the scopes and ordered the operations. An edited
+cell also counts as binding an object that it plainly changes, as in `items.append(1)` or `Bank.FEE = 2`.
 """
 
-from __future__ import annotations
-
+import re
 import warnings
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple, TypedDict
 
 from ds101.introspection.bytecode import used_and_bound_names
+
+ASSIGNED_PART = r"[.\[][^(\n]*="  # As in `.FEE =` or `[0] +=`. After a parenthesis, `=` may pass a keyword argument.
+# Other methods do not count, because each use of a simulation would then rerun the cell that started it.
+CHANGING_CALL = r"\.(?:add|append|clear|extend|pop|remove|update)\("
+CHANGED_OBJECT = re.compile(rf"^ *(\w+)(?:{ASSIGNED_PART}|{CHANGING_CALL})", re.M)
 
 
 class Names(NamedTuple):
@@ -36,7 +40,7 @@ def names_in(source: str) -> Names:
     try:
         with warnings.catch_warnings(action="ignore"):  # Running the cell reports them.
             code = compile(source, "<cell>", "exec", dont_inherit=True)
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return Names(frozenset(), frozenset())
     uses, binds = used_and_bound_names(code)
     return Names(frozenset(_ordinary(uses)), frozenset(_ordinary(binds)))
@@ -57,23 +61,32 @@ def plan(sources: Sequence[str], originals: Sequence[str] = ()) -> list[PlannedC
     """
     names = [names_in(source) for source in sources]
     binds = [cell.binds for cell in names]
+    added: dict[int, frozenset[str]] = {}  # The names that each edited cell binds and its original did not.
     for index, original in enumerate(originals):
         if original != sources[index]:
-            binds[index] |= names_in(original).binds
+            former = names_in(original).binds
+            changed = names[index].uses.intersection(CHANGED_OBJECT.findall(sources[index]))  # Locals do not count.
+            binds[index] |= former | changed
+            added[index] = binds[index] - former
 
     steps: dict[int, PlannedCell] = {}
-    pending = [len(sources) - 1]
+    last = len(sources) - 1
+    pending = [last]
     while pending:
         index = pending.pop()
         if index in steps:
             continue
         needs = set[int]()
         for name in names[index].uses:
-            binders = [other for other in range(len(sources) - 1) if name in binds[other]]
+            binders = [other for other in range(last) if name in binds[other]]
             if earlier := [other for other in binders if other < index]:
                 needs.add(earlier[-1])
-            elif name not in binds[index]:
-                pending += binders[-1:]  # A function can use a name that a later cell binds.
+            elif name not in names[index].binds:
+                # A function can use a name that a later cell binds. That cell must run, but not before this one.
+                pending += binders[-1:]
         steps[index] = PlannedCell(index=index, needs=sorted(needs), binds=sorted(binds[index]))
         pending += needs
+        # A function of this cell would see the value that an edit further down gives to one of its names.
+        own_names = binds[index] | names[index].uses
+        pending += [other for other in added if other > index and added[other] & own_names]
     return [steps[index] for index in sorted(steps)]

@@ -3,8 +3,6 @@
 Everything that crosses the boundary to JavaScript is JSON text, so that no proxy keeps a Python object alive.
 """
 
-from __future__ import annotations
-
 import inspect
 import json
 import signal

@@ -1,7 +1,5 @@
 """Printed text, rich output and errors in the notebook format, with limits on their size."""
 
-from __future__ import annotations
-
 import base64
 import io
 import itertools

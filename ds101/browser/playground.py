@@ -3,8 +3,6 @@
 Both buttons first execute the visitor's code, and then pass its global variables to a function in this module.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

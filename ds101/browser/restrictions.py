@@ -4,8 +4,6 @@ Pyodide's own errors for these are obscure, and its sockets can be created but t
 processes are replaced by placeholders, so that a cell which only imports them still runs.
 """
 
-from __future__ import annotations
-
 import builtins
 import concurrent.futures
 import multiprocessing

@@ -18,6 +18,7 @@ Aliasing is preserved, so a list that is referenced from two places is still one
 - decoding.py   builds a fresh value from a canonical form
 - set_order.py  builds a set that iterates in an unusual order
 - set_history.py  sets whose order depends on their history, and copies of them in a chosen order
+- set_uses.py   notices where the user's code reads the order of a set, and imposes another one
 - binary.py     canonical values as bytes that mean the same in every process
 - form.py       the tags, and renaming nodes within a canonical value
 """

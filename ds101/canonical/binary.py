@@ -8,8 +8,6 @@ True
 {'a': (1, 2), 'b': {1, 3}}
 """
 
-from __future__ import annotations
-
 import importlib
 import types
 from types import CodeType, FunctionType

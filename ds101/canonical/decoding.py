@@ -1,7 +1,5 @@
 """Building fresh values from canonical ones, optionally in a perturbed order that exposes order dependence."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -9,7 +7,8 @@ from typing import Any
 from ds101.canonical.form import ATOMS, READ_ONLY, CanonicalValue
 from ds101.canonical.set_history import Reordering
 from ds101.canonical.set_order import perturbed_set
-from ds101.introspection.state import copy_error
+from ds101.introspection.state import copy_error, frozendict
+from ds101.model.frozen import ReorderableFrozendict
 
 
 class Decoder:
@@ -109,6 +108,14 @@ class Decoder:
             for key, value in self._items(list(pairs[1:]), pairs[0] == "k"):
                 obj[key] = value
         return obj
+
+
+class ProbeDecoder(Decoder):
+    """A decoder whose frozen dicts can be given another order."""
+
+    def _object(self, tag: str, *parts: CanonicalValue) -> Any:
+        obj = super()._object(tag, *parts)
+        return ReorderableFrozendict(obj) if type(obj) is frozendict else obj
 
 
 def _set_state(obj: Any, state: Any) -> None:

@@ -1,7 +1,5 @@
 """Conversion of values to their canonical form, and `Codec`, which converts in both directions."""
 
-from __future__ import annotations
-
 import copyreg
 import struct
 import sys
@@ -15,11 +13,11 @@ from operator import itemgetter
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Protocol
 
-from ds101.canonical.decoding import Decoder
+from ds101.canonical.decoding import Decoder, ProbeDecoder
 from ds101.canonical.form import ATOMS, TAGS, CanonicalValue, in_order
-from ds101.canonical.set_history import ReorderedSet, Reordering, SetHistory
+from ds101.canonical.set_history import ORIGINAL_CODE, ReorderedSet, Reordering, SetHistory
 from ds101.errors import Mistake
-from ds101.introspection.state import is_self_contained
+from ds101.introspection.state import frozendict, is_self_contained
 
 _reducers: dict[type, Any] = copyreg.dispatch_table  # For types that cannot reduce themselves, such as `re.Pattern`.
 _SHARED = object()  # Takes the place of a form that has not been computed yet.
@@ -58,7 +56,8 @@ class ByNumber:
         if number is None:
             # A handler may create an equivalent function on every run, as in `defaultdict(lambda: 0)`.
             if is_self_contained(thing):
-                thing = self._first_functions.setdefault((thing.__module__, thing.__code__), thing)
+                code = ORIGINAL_CODE.get(thing.__code__, thing.__code__)
+                thing = self._first_functions.setdefault((thing.__module__, code), thing)
             number = self._numbers.setdefault(id(thing), len(self._objects))
             if number == len(self._objects):
                 self._objects.append(thing)
@@ -122,6 +121,10 @@ class Codec:
         reverses_dicts = perturbed and not self.keeps_order
         perturbs_sets = perturbed and self._perturbs_sets
         return Decoder(self._references.find, reverses_dicts, perturbs_sets, reordering).decode(form)
+
+    def decode_for_probes(self, form: CanonicalValue) -> Any:
+        """Build a fresh value in which even the frozen dicts can be given another order."""
+        return ProbeDecoder(self._references.find, reverses_dicts=False, perturbs_sets=False).decode(form)
 
 
 class Encoder:
@@ -230,7 +233,7 @@ class Encoder:
         return (
             "O" if is_tracked else "o",
             self.references.refer(constructor),
-            self._arguments(value, arguments),
+            self._arguments(value, arguments or ()),
             self.encode(state),
             None if items is None else ("t", *map(self.encode, items)),
             None if pairs is None else (pairs_tag, *self._pairs(pairs, ordered or self.keeps_order)),
@@ -264,4 +267,4 @@ def _is_mutable(kind: type) -> bool:
     if is_dataclass(kind):
         return not kind.__dataclass_params__.frozen  # type: ignore[attr-defined]
     is_standard = kind.__module__.partition(".")[0] in sys.stdlib_module_names
-    return not (is_standard or issubclass(kind, tuple | frozenset | str | bytes | int | float))
+    return not (is_standard or issubclass(kind, tuple | frozenset | frozendict | str | bytes | int | float))

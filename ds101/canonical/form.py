@@ -7,8 +7,6 @@ c          a class or function, by reference
 =          an alias for the nth mutable object seen so far
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

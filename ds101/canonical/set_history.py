@@ -11,14 +11,16 @@ that depends on this, a value can be decoded with sets that iterate in a chosen 
 [8, 0]
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
+from types import CodeType
 from typing import Any, ClassVar
+from weakref import WeakKeyDictionary
 
 from ds101.canonical.set_order import is_text
 
 MIN_SLOTS = 8  # The size of the smallest hash table.
+# The original of each code object that set_uses.py has rewritten. Their functions must count as the same value.
+ORIGINAL_CODE = WeakKeyDictionary[CodeType, CodeType]()
 
 
 class SetHistory:
@@ -109,7 +111,10 @@ class _Reordered:
         return iter(reordering.arrange(elements))
 
     def __repr__(self) -> str:
-        return repr(self.built_in(self))
+        if not self:
+            return repr(self.built_in())
+        elements = f"{{{', '.join(map(repr, self))}}}"
+        return elements if self.built_in is set else f"frozenset({elements})"
 
     def __reduce_ex__(self, protocol: Any) -> tuple[Any, ...]:
         return self.built_in, (list(self),)

@@ -4,10 +4,10 @@ A set iterates in the order of the slots in its hash table. Placeholders that ar
 slots the elements get.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
+
+from ds101.introspection.state import frozendict
 
 FILLER_COUNTS = (16, 40, 80, 160, 320, 640, 1_280)
 PROBES_PER_JUMP = 10  # After a collision, CPython tries this many adjacent slots and then jumps to a distant one.
@@ -48,9 +48,18 @@ def _candidates(elements: list[Any]) -> Iterator[set[Any]]:
 
 def is_text(value: Any) -> bool:
     """Return whether the value is or contains a string, so that its hash differs between processes."""
+    if isinstance(value, frozendict):
+        return is_text(tuple(value.items()))
     if isinstance(value, tuple | frozenset):
         return any(map(is_text, value))
     return isinstance(value, str | bytes)
+
+
+def has_stable_hash(value: Any) -> bool:
+    """Return whether a value has the same hash in every process."""
+    if isinstance(value, tuple | frozenset):
+        return all(map(has_stable_hash, value))
+    return value is None or isinstance(value, int | float | complex)
 
 
 def _in_larger_table(elements: list[Any], filler_count: int) -> set[Any]:

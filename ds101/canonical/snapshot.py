@@ -4,8 +4,6 @@ The model checker merges states that are equal. A copy that replaces a running n
 and sets must iterate in the same order, and two references to one dataclass instance must still share it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from operator import is_
 from typing import Any

@@ -8,6 +8,7 @@
 - watch_command.py          `ds101 check --watch`, which starts a new check after each save
 - loading/                  running a student's file to obtain the solution
 - editing/                  writing a lab in a Python file, whose code is copied to the notebook
+- damaged_files.py          the cause of a damaged notebook or Python file, and its newest intact copy
 - checker.py                one check: the saved counterexamples, and then the normal trials
 - seed_search.py            testing a task that has passed with more seeds, in another process
 - old_code.py               the warning that a cell has failed or changed since it defined the solution

@@ -3,8 +3,6 @@
 `check` must be the last expression in a graded cell, because nbgrader uses the cell's value as its score.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Collection, Generator, Iterable, Iterator
@@ -27,7 +25,6 @@ from ds101.labs.ladders.climb import climbs_for, confirmed_climb
 from ds101.labs.mistakes.diagnosis import naming_stale_types
 from ds101.labs.passed_tasks import PassedTask, hand_over
 from ds101.labs.replays.text import LAST, read_replay_line
-from ds101.labs.solution_rules.any_design import accepting_any_design as accepting_any_design
 from ds101.labs.specification import Effort, Lab, Parts, Property, find_lab
 from ds101.model.known_names import unknown_name
 from ds101.processes.progress import redirect_progress
@@ -176,11 +173,8 @@ def check(
 def recording_checks(lab: Lab) -> Iterator[list[Task]]:
     """Make `check` test nothing, and collect its calls for this lab instead."""
     recorded: dict[str, list[Task]] = defaultdict(list)
-    token = _recorded.set(recorded)
-    try:
+    with _recorded.set(recorded):
         yield recorded[lab.name]
-    finally:
-        _recorded.reset(token)
 
 
 def show_report(
@@ -215,7 +209,7 @@ def reports(
     parallel: bool = False,
     ladders: bool = False,
     verbose: bool = False,
-) -> Generator[tuple[Report, Property | None], None, None]:
+) -> Generator[tuple[Report, Property | None]]:
     """Yield the partial report after each step, together with the property that is being checked.
 
     The first failure is explained as soon as it is found, before the remaining properties are checked. The last item is

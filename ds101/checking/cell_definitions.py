@@ -6,8 +6,6 @@ r"""The global names that a cell defines, even if it has a syntax error.
 ['FIRST', 'LAST']
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import warnings
@@ -32,7 +30,7 @@ def definitions_in(source: str) -> Definitions:
     try:
         with warnings.catch_warnings(action="ignore"):  # Python warns when it runs the cell.
             statements, _ = parse_source(source, "cell", in_notebook=True)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return dict.fromkeys(map("".join, HEADER.findall(source)))
     return dict(_bindings(statements))
 
@@ -45,6 +43,8 @@ def _bindings(nodes: Iterable[ast.AST]) -> Iterator[tuple[str, ast.stmt]]:
             case ast.Import(names=aliases) | ast.ImportFrom(names=aliases):
                 for alias in aliases:
                     yield alias.asname or alias.name, node
+            case ast.TypeAlias(name=ast.Name(name)):
+                yield name, node
             case ast.Assign() | ast.AnnAssign():
                 targets = node.targets if isinstance(node, ast.Assign) else [node.target]
                 for part in chain.from_iterable(map(ast.walk, targets)):

@@ -1,7 +1,5 @@
 """`ds101 check`: check each task of a notebook or a Python file where the file does, and combine the reports."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Generator, Sequence
 from contextlib import closing
@@ -139,7 +137,7 @@ def _check_destination(path: Path) -> None:
         raise Mistake(f"The debugger cannot be written to {path}, because that is a folder.")
 
 
-def _write_debugger(debugger: Debugger | None, path: Path) -> None:
+def _write_debugger(debugger: "Debugger | None", path: Path) -> None:
     if debugger is None:
         print(printable(f"{path} was not written, because the report shows no failing run of nodes."), file=sys.stderr)
         return
@@ -150,9 +148,7 @@ def _write_debugger(debugger: Debugger | None, path: Path) -> None:
     print(printable(f"\nWrote the debugger to {path}. Open it in a browser."))
 
 
-def _tasks_to_climb(
-    loader: Loader, wanted: tuple[Property, ...]
-) -> Generator[tuple[Parts, list[Property]], None, None]:
+def _tasks_to_climb(loader: Loader, wanted: tuple[Property, ...]) -> Generator[tuple[Parts, list[Property]]]:
     """Yield the parts and the properties of each task in a separate pass, so that no ladder waits for graded checks."""
     pending = list(wanted)
     with closing(loader.tasks()) as tasks:
@@ -171,7 +167,7 @@ def _combined_reports(
     effort: Effort,
     saved: SavedCounterexamples,
     checked: list[tuple[tuple[Property, ...], str]],
-) -> Generator[PartialReport, None, None]:
+) -> Generator[PartialReport]:
     """Yield the partial reports on all tasks so far, and finally the complete report paired with None.
 
     The properties of each task are added to `checked`, with its pickled solution.

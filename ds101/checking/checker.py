@@ -1,7 +1,5 @@
 """One check of a solution: its saved counterexamples first, and then each property's normal trials."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Generator, Iterable, Iterator
 from contextlib import ExitStack
@@ -14,7 +12,6 @@ from ds101.labs.functions.cases import judge_by_cases
 from ds101.labs.functions.isolated_call import runner_of
 from ds101.labs.mistakes.diagnosis import Diagnosis, is_diagnosed
 from ds101.labs.replays.line import ReplayLine, Runtime
-from ds101.labs.solution_rules.any_design import accepting_any_design
 from ds101.labs.solution_rules.borrowed_code import notice_for
 from ds101.labs.specification import (
     DEFER,
@@ -26,6 +23,7 @@ from ds101.labs.specification import (
     RetryingEvaluator,
     RunEvaluator,
 )
+from ds101.model.mode import LAB_MODE
 from ds101.processes.launcher import preload
 from ds101.reports.report import Report
 from ds101.reports.results import SHRINKING
@@ -77,7 +75,7 @@ class Checker:
         self._first, self._from_saved = "", False
         self._is_first_showing = False
 
-    def reports(self) -> Generator[PartialReport, None, None]:
+    def reports(self) -> Generator[PartialReport]:
         """Check all properties. The last item is the complete report, paired with None."""
         needs_processes_first = self._lab.judging is judge_by_cases
         if needs_processes_first:
@@ -121,7 +119,7 @@ class Checker:
             if prop.title in self._findings:
                 continue
             yield self.report("trying saved counterexamples"), prop
-            with accepting_any_design(), self._diagnosis.without_waiting():
+            with LAB_MODE.applied(), self._diagnosis.without_waiting():
                 result = self._retrying.retry(prop, entry.original, entry.shown if entry.explained else "")
             if result is None:
                 continue
@@ -173,7 +171,7 @@ class Checker:
         """Return the property that the same run violated first, after completing its check."""
         if not isinstance(self._evaluator, RunEvaluator):
             return prop
-        with accepting_any_design():
+        with LAB_MODE.applied():
             earliest = self._evaluator.earliest(prop)
         steps = next((steps for other, steps in waiting if other is earliest), None)
         if steps is None or earliest.title in self._findings:
@@ -194,7 +192,7 @@ class Checker:
         return (yield from self._evaluator.judge(prop))
 
     def _advance(self, steps: Iterator[str]) -> str:
-        with accepting_any_design(), self._diagnosis.blocking.counting():
+        with LAB_MODE.applied(), self._diagnosis.blocking.counting():
             return next(steps)
 
     def _record(self, prop: Property, result: CheckResult) -> None:
@@ -210,7 +208,7 @@ class Checker:
         result = self._findings[prop.title]
         if is_diagnosed(result) and result.undiagnosed is None:
             return
-        with accepting_any_design(), self._diagnosis.without_waiting():
+        with LAB_MODE.applied(), self._diagnosis.without_waiting():
             explained = self._evaluator.explain(prop, result if result.undiagnosed is None else result.undiagnosed)
         if result.undiagnosed is not None:
             explained = replace(result, replay=explained.replay, undiagnosed=explained)

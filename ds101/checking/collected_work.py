@@ -1,7 +1,5 @@
 """Recognize a submission that an instructor has collected, whose code may run only in the autograder's sandbox."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

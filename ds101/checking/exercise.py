@@ -1,7 +1,5 @@
 """Show the outcome of a chapter's exercise as a card."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -19,6 +17,7 @@ from ds101.explorer.result import Exploration
 from ds101.introspection.user_code import is_user_code
 from ds101.labs.ladders.repetition import MAX_SECONDS, is_slow
 from ds101.labs.stages.crash_results import explain_crash
+from ds101.model.mode import CHECK_MODE
 from ds101.model.node import Node
 from ds101.output.capture import capturing
 from ds101.reports.card.composition import STATUSES, with_message
@@ -67,7 +66,7 @@ def _outcome(answer: type[Node], check: object, given: tuple[Any, ...]) -> Outco
     if not callable(check):
         return _misuse("The second argument of `check_exercise` must be a function.")
     try:
-        with capturing(), handler_timeout(), narrow_charts():
+        with capturing(), CHECK_MODE.applied(), handler_timeout(), narrow_charts():
             outcome = check(answer, *given)
     except Exception as error:  # An answer can fail in any way, even before it runs on a node.
         return Outcome(explain_crash(error))

@@ -4,8 +4,6 @@ During grading, `check` tests nothing itself. It pickles the solution into the c
 only the outputs of graded cells and unpickles them only inside a sandbox.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import linecache
@@ -42,7 +40,7 @@ def is_graded() -> bool:
     return bool(os.environ.get(GRADING))
 
 
-def export_solution(lab: Lab, parts: Parts) -> None:
+def export_solution(lab: "Lab", parts: "Parts") -> None:
     """Write the parts of a solution to the cell's output.
 
     Raises:
@@ -55,7 +53,7 @@ def export_solution(lab: Lab, parts: Parts) -> None:
     display({MIME: serialize_solution(parts), "text/plain": message}, raw=True)  # type: ignore[no-untyped-call]
 
 
-def serialize_solution(parts: Parts) -> dict[str, Any]:
+def serialize_solution(parts: "Parts") -> dict[str, Any]:
     """Return the pickled parts and their source code, in the JSON form that the judge reads.
 
     Raises:
@@ -77,7 +75,7 @@ def serialize_solution(parts: Parts) -> dict[str, Any]:
     return sheet
 
 
-def _looks_up_subclasses(parts: Parts) -> bool:
+def _looks_up_subclasses(parts: "Parts") -> bool:
     return any("__subclasses__" in names_used_by(code) for code in code_in(list(parts.values())))
 
 
@@ -99,7 +97,7 @@ def _load_compressed(data: bytes) -> Any:
     return cloudpickle.loads(zlib.decompress(data))
 
 
-def _size_advice(parts: Parts) -> str:
+def _size_advice(parts: "Parts") -> str:
     """Return advice on making a solution smaller, which names its largest constant if it has any."""
     constants = {
         use.name: len(_compress(dump(use.value)))
@@ -112,7 +110,7 @@ def _size_advice(parts: Parts) -> str:
     return f" Its largest constant is {largest}. Compute that value inside the function that uses it."
 
 
-def _sources(parts: Parts) -> dict[str, tuple[str, str]]:
+def _sources(parts: "Parts") -> dict[str, tuple[str, str]]:
     """Map the file name of each cell that the parts use to the cell's name and source code, for error messages."""
     files: dict[str, Any] = {}
     for code in code_in(list(parts.values())):

@@ -5,8 +5,6 @@ matched by the names that they define, because not every editor sends their IDs.
 workbench and the website's labs need no warning, because they begin every run with an empty namespace.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import os
@@ -243,7 +241,7 @@ def _notebook() -> Path:
 def _saved_at() -> int | None:
     try:
         return _notebook().stat().st_mtime_ns
-    except (KeyError, OSError):
+    except KeyError, OSError:
         return None
 
 

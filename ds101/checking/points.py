@@ -3,8 +3,6 @@
 Both the notebook builder and the grader derive a check cell's points from here, so they agree with the report.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection

@@ -11,8 +11,6 @@ An edit can shift a saved run so that it passes while the bug remains. So if a s
 a second file holds only its seed, and every check of that property adds the seed's trials until they pass.
 """
 
-from __future__ import annotations
-
 import hashlib
 import importlib
 import os
@@ -27,12 +25,11 @@ from ds101.errors import Mistake
 from ds101.labs.checks_version import FIRST_VERSION, SAVED_RUN_VERSIONS, is_built_in
 from ds101.labs.saved_files import FOLDER as FOLDER
 from ds101.labs.saved_files import IGNORE_SAVED as IGNORE_SAVED
-from ds101.labs.saved_files import MAX_FILE_SIZE, create_saved_file
+from ds101.labs.saved_files import MAX_FILE_SIZE, read_saved_file, unwritten, write_saved_file
 from ds101.labs.specification import Lab, Property
+from ds101.reports.step_credit import TaskPoints
 
 MAX_PER_PROPERTY = 3
-
-_in_memory: dict[Path, bytes] = {}  # The files that could not be written. They last as long as this process.
 
 
 class Saved(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -60,7 +57,7 @@ class Saved(msgspec.Struct, frozen=True, omit_defaults=True):
 class SavedCounterexamples:
     """The saved counterexamples of one lab in one folder, as one check sees them. File errors are never raised."""
 
-    def __init__(self, lab: Lab, folder: Path) -> None:
+    def __init__(self, lab: Lab | TaskPoints, folder: Path) -> None:
         self._lab, self._folder = lab, folder / FOLDER
         self._version, self._enabled = _version_of(lab), not os.environ.get(IGNORE_SAVED)
         self._entries = self._read()
@@ -98,7 +95,8 @@ class SavedCounterexamples:
         self._write(path, content)
         self._entries[path] = entry
         for old in (*copies, *others[MAX_PER_PROPERTY - 1 :]):
-            self._delete(old)
+            if path not in unwritten or old in unwritten:  # A copy in memory cannot take the place of a file.
+                self._delete(old)
 
     def discard(self, properties: Collection[Property], *, with_seeds: bool = True) -> None:
         """Delete the counterexamples of these properties, and by default their failed seeds."""
@@ -120,7 +118,7 @@ class SavedCounterexamples:
     @property
     def lost_points(self) -> dict[str, int]:
         """A zero for each property with a failed seed, which overrides the points of its last check."""
-        return {prop.title: 0 for prop in self._lab.properties if self.failed_seeds([prop])}
+        return {entry.title: 0 for entry in self._entries.values() if entry.seed is not None and self._is_valid(entry)}
 
     def _is_valid(self, entry: Saved) -> bool:
         # A run from another version of the checks can be replayed on request, but it must not affect a score.
@@ -136,14 +134,12 @@ class SavedCounterexamples:
         return self._folder / f"{self._lab.name}-{hashlib.sha256(content).hexdigest()[:16]}.json"
 
     def _read(self) -> dict[Path, Saved]:
-        in_memory = _in_memory.copy()  # A search with more seeds writes from another thread.
+        in_memory = unwritten.copy()  # A search with more seeds writes from another thread.
         files = {path: content for path, content in in_memory.items() if path.parent == self._folder}
         if self._enabled:
             with suppress(OSError):
                 for path in sorted(self._folder.glob(f"{self._lab.name}-*.json")):
-                    with suppress(OSError):
-                        if path.is_file() and path.stat().st_size <= MAX_FILE_SIZE:
-                            files[path] = path.read_bytes()
+                    files[path] = read_saved_file(path)
         entries = {}
         for path in (path for path, content in files.items() if path == self._path_of(content)):
             with suppress(msgspec.DecodeError, ValueError):
@@ -151,16 +147,14 @@ class SavedCounterexamples:
         return entries
 
     def _write(self, path: Path, content: bytes) -> None:
-        _in_memory[path] = content
-        if not self._enabled:
-            return
-        with suppress(OSError):
-            create_saved_file(path, content)
-            del _in_memory[path]
+        if self._enabled:
+            write_saved_file(path, content)
+        else:
+            unwritten[path] = content
 
     def _delete(self, path: Path) -> None:
         del self._entries[path]
-        if _in_memory.pop(path, None) is None and self._enabled:
+        if unwritten.pop(path, None) is None and self._enabled:
             with suppress(OSError):
                 path.unlink()
 
@@ -169,7 +163,7 @@ def _run_of(entry: Saved) -> str:
     return entry.original or entry.shown
 
 
-def _version_of(lab: Lab) -> str:
+def _version_of(lab: Lab | TaskPoints) -> str:
     """Return the version of a lab's checks. An instructor's own lab has no number, so its code is hashed instead."""
     if is_built_in(lab.name):
         return str(SAVED_RUN_VERSIONS.get(lab.name, FIRST_VERSION))

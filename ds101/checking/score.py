@@ -1,7 +1,5 @@
 """The numbers that `check` returns, which a notebook does not show."""
 
-from __future__ import annotations
-
 
 class Score(int):
     """A number of points. nbgrader reads it from the cell's plain-text result, so that must remain the bare number.

@@ -6,8 +6,6 @@ seeds miss it and the grader's seed finds it is p(1 - p)^k. That is at most 25% 
 A search explains nothing. It saves the seed and the run of a violation, and the next ordinary check shows the card.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable
 from contextlib import suppress
@@ -26,7 +24,7 @@ from ds101.labs.functions.isolated_call import IsolatedWorker, Returned
 from ds101.labs.passed_tasks import PassedTask, is_seeded
 from ds101.labs.specification import Effort, Parts, find_lab
 from ds101.labs.stages.crash_results import HANDLER_RETURNS, TRAFFIC_RULES
-from ds101.labs.stages.discard_output import discard_output
+from ds101.output.capture import capturing
 from ds101.processes.progress import redirect_progress
 from ds101.text import join_names
 from ds101.verdict import Verdict
@@ -199,7 +197,7 @@ def _try_seed(lab: str, solution: str, titles: list[str], effort: Effort, seed: 
     specification = find_lab(lab)
     asked = tuple(map(specification.property, titles))
     effort = replace(effort, seed=seed, seeds=1, worlds=frozenset({"simulation"}))
-    with discard_output(), redirect_progress(lambda _: None):
+    with capturing(), redirect_progress(lambda _: None):
         checker = Checker(specification, _unpickled(solution), asked, effort, explain=False)
         for report, _ in checker.reports():
             for title, result in report.findings.items():

@@ -1,7 +1,5 @@
 """Explain a check's result to nbgrader's Validate button, which shows only a cell's errors and its standard error."""
 
-from __future__ import annotations
-
 import os
 import sys
 

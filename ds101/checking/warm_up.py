@@ -1,7 +1,5 @@
 """The ungraded warm-up of lab02, in which students add retries and deduplication to two small nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.checking.old_code import old_code_warning

@@ -5,8 +5,6 @@ again. That process starts before the save, which takes the library's import out
 After a pass, it continues with more seeds until the next save.
 """
 
-from __future__ import annotations
-
 import gc
 import io
 import os

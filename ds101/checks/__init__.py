@@ -26,6 +26,7 @@ What all checks share:
 - related_events.py      the inputs behind a reply, and the messages that got no answer
 - wrong_reply.py         the message in a trace that carried a rejected reply
 - ties.py                the order of calls that begin and end at the same instant
+- disputed_times.py      the confirmation of a verdict if a file's times contradict the order of its lines
 - budget.py              the limits on the resources of a search
 
 To check a history, tell a model which messages are reads and which are writes:
@@ -57,140 +58,59 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.checks.budget import Budget
-    from ds101.checks.convergence import converged, converges, healed_at
-    from ds101.checks.fields import Named
-    from ds101.checks.invariants import Invariant, invariant
-    from ds101.checks.linearizability.check import linearizable
-    from ds101.checks.linearizability.first_violation import FirstViolation
-    from ds101.checks.linearizability.sequential import sequentially_consistent
-    from ds101.checks.maps import Delete, Map, Snapshot
-    from ds101.checks.messages import within_budget
-    from ds101.checks.model import ANY, DEPENDS, REFUSED, SAME, UNKNOWN, Effect, Model, ModelCall
-    from ds101.checks.objects import Acquire, Add, Counter, Dequeue, Enqueue, Lock, Queue, Release
-    from ds101.checks.registers import Append, Cas, Read, Register, Write
-    from ds101.checks.result import Check, CheckResult, Requirement, broken, check, holds, inconclusive
-    from ds101.checks.transactions.check import check_isolation, serializable
-    from ds101.checks.weak_consistency.sessions import (
-        causally_consistent,
-        monotonic_reads,
-        monotonic_writes,
-        read_your_writes,
-        writes_follow_reads,
-    )
-    from ds101.checks.weak_consistency.staleness import Lag, Staleness, fresh, staleness
+    from ds101.checks.budget import Budget as Budget
+    from ds101.checks.convergence import converged as converged
+    from ds101.checks.convergence import converges as converges
+    from ds101.checks.convergence import healed_at as healed_at
+    from ds101.checks.fields import Named as Named
+    from ds101.checks.invariants import Invariant as Invariant
+    from ds101.checks.invariants import invariant as invariant
+    from ds101.checks.linearizability.check import linearizable as linearizable
+    from ds101.checks.linearizability.first_violation import FirstViolation as FirstViolation
+    from ds101.checks.linearizability.sequential import sequentially_consistent as sequentially_consistent
+    from ds101.checks.maps import Delete as Delete
+    from ds101.checks.maps import Map as Map
+    from ds101.checks.maps import Snapshot as Snapshot
+    from ds101.checks.messages import within_budget as within_budget
+    from ds101.checks.model import ANY as ANY
+    from ds101.checks.model import DEPENDS as DEPENDS
+    from ds101.checks.model import REFUSED as REFUSED
+    from ds101.checks.model import SAME as SAME
+    from ds101.checks.model import UNKNOWN as UNKNOWN
+    from ds101.checks.model import Effect as Effect
+    from ds101.checks.model import Model as Model
+    from ds101.checks.model import ModelCall as ModelCall
+    from ds101.checks.objects import Acquire as Acquire
+    from ds101.checks.objects import Add as Add
+    from ds101.checks.objects import Counter as Counter
+    from ds101.checks.objects import Dequeue as Dequeue
+    from ds101.checks.objects import Enqueue as Enqueue
+    from ds101.checks.objects import Lock as Lock
+    from ds101.checks.objects import Queue as Queue
+    from ds101.checks.objects import Release as Release
+    from ds101.checks.registers import Append as Append
+    from ds101.checks.registers import Cas as Cas
+    from ds101.checks.registers import Read as Read
+    from ds101.checks.registers import Register as Register
+    from ds101.checks.registers import Write as Write
+    from ds101.checks.result import Check as Check
+    from ds101.checks.result import CheckResult as CheckResult
+    from ds101.checks.result import Requirement as Requirement
+    from ds101.checks.result import broken as broken
+    from ds101.checks.result import check as check
+    from ds101.checks.result import holds as holds
+    from ds101.checks.result import inconclusive as inconclusive
+    from ds101.checks.transactions.check import check_isolation as check_isolation
+    from ds101.checks.transactions.check import serializable as serializable
+    from ds101.checks.weak_consistency.sessions import causally_consistent as causally_consistent
+    from ds101.checks.weak_consistency.sessions import monotonic_reads as monotonic_reads
+    from ds101.checks.weak_consistency.sessions import monotonic_writes as monotonic_writes
+    from ds101.checks.weak_consistency.sessions import read_your_writes as read_your_writes
+    from ds101.checks.weak_consistency.sessions import writes_follow_reads as writes_follow_reads
+    from ds101.checks.weak_consistency.staleness import Lag as Lag
+    from ds101.checks.weak_consistency.staleness import Staleness as Staleness
+    from ds101.checks.weak_consistency.staleness import fresh as fresh
+    from ds101.checks.weak_consistency.staleness import staleness as staleness
 
-__all__ = [
-    "ANY",
-    "DEPENDS",
-    "REFUSED",
-    "SAME",
-    "UNKNOWN",
-    "Acquire",
-    "Add",
-    "Append",
-    "Budget",
-    "Cas",
-    "Check",
-    "CheckResult",
-    "Counter",
-    "Delete",
-    "Dequeue",
-    "Effect",
-    "Enqueue",
-    "FirstViolation",
-    "Invariant",
-    "Lag",
-    "Lock",
-    "Map",
-    "Model",
-    "ModelCall",
-    "Named",
-    "Queue",
-    "Read",
-    "Register",
-    "Release",
-    "Requirement",
-    "Snapshot",
-    "Staleness",
-    "Write",
-    "broken",
-    "causally_consistent",
-    "check",
-    "check_isolation",
-    "converged",
-    "converges",
-    "fresh",
-    "healed_at",
-    "holds",
-    "inconclusive",
-    "invariant",
-    "linearizable",
-    "monotonic_reads",
-    "monotonic_writes",
-    "read_your_writes",
-    "sequentially_consistent",
-    "serializable",
-    "staleness",
-    "within_budget",
-    "writes_follow_reads",
-]
 # The imports are lazy because every grading sandbox imports this package, often only for `CheckResult`.
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        "ANY": "model",
-        "Acquire": "objects",
-        "Add": "objects",
-        "Append": "registers",
-        "Budget": "budget",
-        "Cas": "registers",
-        "Check": "result",
-        "CheckResult": "result",
-        "Counter": "objects",
-        "DEPENDS": "model",
-        "Delete": "maps",
-        "Dequeue": "objects",
-        "Effect": "model",
-        "Enqueue": "objects",
-        "FirstViolation": "linearizability.first_violation",
-        "Invariant": "invariants",
-        "Lag": "weak_consistency.staleness",
-        "Lock": "objects",
-        "Map": "maps",
-        "Model": "model",
-        "ModelCall": "model",
-        "Named": "fields",
-        "Queue": "objects",
-        "REFUSED": "model",
-        "Read": "registers",
-        "Register": "registers",
-        "Release": "objects",
-        "Requirement": "result",
-        "SAME": "model",
-        "Snapshot": "maps",
-        "Staleness": "weak_consistency.staleness",
-        "UNKNOWN": "model",
-        "Write": "registers",
-        "broken": "result",
-        "causally_consistent": "weak_consistency.sessions",
-        "check": "result",
-        "check_isolation": "transactions.check",
-        "converged": "convergence",
-        "converges": "convergence",
-        "fresh": "weak_consistency.staleness",
-        "healed_at": "convergence",
-        "holds": "result",
-        "inconclusive": "result",
-        "invariant": "invariants",
-        "linearizable": "linearizability.check",
-        "monotonic_reads": "weak_consistency.sessions",
-        "monotonic_writes": "weak_consistency.sessions",
-        "read_your_writes": "weak_consistency.sessions",
-        "sequentially_consistent": "linearizability.sequential",
-        "serializable": "transactions.check",
-        "staleness": "weak_consistency.staleness",
-        "within_budget": "messages",
-        "writes_follow_reads": "weak_consistency.sessions",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

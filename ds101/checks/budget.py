@@ -3,8 +3,6 @@
 Resources are counted instead of measured, so the verdict is the same on every machine.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from numbers import Real
 

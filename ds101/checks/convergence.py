@@ -7,8 +7,6 @@
 'after 0.4 s, in 2 samples'
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import Any
@@ -66,7 +64,7 @@ def converges(
 
     Returns:
         The result. If it holds, the evidence is the number of seconds that convergence took. It is inconclusive if the
-        samples end too early, or if none of them has two nodes to compare once the nodes agree.
+        samples end too early, or if a node is missing from all those in which the others agree.
 
     Raises:
         Mistake: If a time is not a number, or the samples are not in chronological order.
@@ -91,6 +89,9 @@ def converges(
     if first < len(later) and later[first][0] - healed <= within:
         if all(len(values) < 2 for _, values in later[first:]):
             return nothing_checked(f"no sample from {clock(later[first][0])} s on has two nodes to compare")
+        agreeing = {node for _, values in later[first:] if len(values) > 1 for node in values}
+        if absent := sorted({node for _, values in later for node in values} - agreeing, key=by_number):
+            return inconclusive(f"No sample from {clock(later[first][0])} s on includes {join_names(absent, 'or')}.")
         duration = later[first][0] - healed
         return holds(f"after {clock(duration)} s, in {counted(len(later) - first, 'sample')}", duration)
     if last_seen < within:

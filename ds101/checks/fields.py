@@ -18,8 +18,6 @@
 (3, 3)
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any

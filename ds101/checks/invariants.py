@@ -10,8 +10,6 @@ True
 <broken: At most one node is the leader. Violated at 0.2 s: {'n1': 'leader', 'n2': 'leader'}>
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace

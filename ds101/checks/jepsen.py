@@ -14,8 +14,6 @@ r"""Reading and writing histories in Jepsen's formats: EDN, JSON and text logs. 
 Process 0 becomes the client `p0`. Without `:time` (in nanoseconds), events are one second apart.
 """
 
-from __future__ import annotations
-
 import math
 import warnings
 from collections.abc import Iterable, Iterator
@@ -23,6 +21,8 @@ from dataclasses import fields, is_dataclass
 from pathlib import Path
 from typing import Any
 
+from ds101.atomic_write import save_file
+from ds101.checks.disputed_times import DisputedOperation
 from ds101.checks.fields import Named
 from ds101.checks.files import edn
 from ds101.checks.files.edn import Keyword
@@ -57,20 +57,26 @@ def parse(text: str, *, keyed: bool = False, check_nil_reads: bool = True, check
 
     Raises:
         Mistake: If an event is malformed or contradicts an earlier one, or the times contradict the order of the
-            lines. The message names the line. If they differ no more than a test's threads can explain, the order of
-            the lines is used, with a warning.
+            lines. The message names the line. If they differ no more than a test's threads can explain, there is
+            only a warning, and a check raises the error later if its verdict depends on the order.
     """
     conventions = Conventions(keyed=keyed, check_nil_reads=check_nil_reads, check_failed_cas=check_failed_cas)
     recording = Recording(Source(text), conventions)
+    if not (orders := recording.other_orders()):
+        return History(recording.operations)
     for contradiction in recording.contradictions:
-        advice = "The order of the lines is used. `ds101 judge` checks whether that affects the verdict."
+        advice = "The order of the lines is used, and ds101's checks raise an error if that affects their verdict."
         warnings.warn(f"{contradiction.describe(recording.source.text)} {advice}", stacklevel=2)
-    return History(recording.operations)
+    operations = []
+    for place, operation in enumerate(recording.operations):
+        times = {error: (it.operations[place].began, it.operations[place].ended) for error, it in orders.items()}
+        operations.append(DisputedOperation(**vars(operation), other_times=times))
+    return History(operations)
 
 
 def write(history: Iterable[Operation], path: str | Path, model: Model) -> None:
     """Write a history to a file in Jepsen's EDN format. See `as_edn`."""
-    Path(path).write_text(as_edn(history, model), encoding="utf-8")
+    save_file(path, as_edn(history, model))
 
 
 def as_edn(history: Iterable[Operation], model: Model) -> str:

@@ -4,8 +4,6 @@
 frozenset({('x', 1)})
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass
 from typing import Any, ClassVar

@@ -17,8 +17,6 @@ interpreted by the conventions in `ds101.checks.fields`. If those do not apply, 
 ModelCall(request=Read(key=None), reply=3)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any, ClassVar

@@ -8,8 +8,6 @@
 <broken: The message budget is exceeded. 2 messages for one operation, but the limit is 1: 2 Copy.>
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -87,7 +85,9 @@ def within_budget(
     if names is not None and matching and not sent:
         return nothing_checked("all messages of these types went to or came from clients. Count them with clients=True")
     bound = "at most " if per in ("node", "operation") else ""
-    return holds(f"{bound}{messages} {_scope('', per)}; the limit is {limit}", dict(counts))
+    others = len(sent) - round(sum(counts.values())) if per == "operation" else 0  # The limit does not apply to them.
+    rest = f"; no operation caused {counted(others, 'other message')}" if others else ""
+    return holds(f"{bound}{messages} {_scope('', per)}; the limit is {limit}{rest}", dict(counts))
 
 
 def _type_names(types: Collection[str | type], trace: Trace) -> set[str]:

@@ -20,8 +20,6 @@ reply is unknown, because `UNKNOWN` is equal to every value.
 10
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Hashable
 from enum import Enum

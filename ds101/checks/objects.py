@@ -8,8 +8,6 @@ REFUSED
 ('ada', REFUSED)
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from contextlib import suppress
 from dataclasses import dataclass

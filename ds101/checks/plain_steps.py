@@ -6,8 +6,6 @@ Columns are separated by three or more spaces outside quotes. The steps are numb
 [(1, 'n1', "Post('a   b')"), (None, '', ''), (2, 'n2', 'stops')]
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import count

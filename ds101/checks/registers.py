@@ -7,8 +7,6 @@
 ModelCall(request=Write(value=1, key='x'), reply=None)
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass
 from typing import Any, ClassVar

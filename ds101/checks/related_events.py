@@ -1,7 +1,5 @@
 """Find the events that a failure can name without knowing which messages a solution defines."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from math import inf
 

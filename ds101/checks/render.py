@@ -17,8 +17,6 @@ own way. Each part has a function for text and one for HTML, which return nothin
   Hint:  What is added?
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from html import escape

@@ -13,22 +13,21 @@
 'Who else may write to it?'
 """
 
-from __future__ import annotations
-
 import inspect
 import reprlib
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from functools import partial, update_wrapper
 from operator import getitem
-from typing import TYPE_CHECKING, Any, Generic, ParamSpec
+from typing import TYPE_CHECKING, Any
 
 from ds101.checks.render import crash_title, html_of, text_of
 from ds101.checks.stall_report import StallReport
 from ds101.draw.picture import Draw, Picture
 from ds101.errors import Crash, Inconclusive, Mistake
+from ds101.model.mode import current_mode
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 
@@ -36,7 +35,6 @@ if TYPE_CHECKING:
     from ds101.event import Event
     from ds101.history import Operation
 
-P = ParamSpec("P")
 __all__ = [
     "Check", "CheckResult", "Draw", "Requirement", "broken", "check", "first_broken", "holds", "inconclusive", "to_do",
 ]  # fmt: skip
@@ -130,7 +128,7 @@ class CheckResult:
     location: tuple[str, int, str] | None = field(default=None, repr=False, compare=False, kw_only=True)
     has_stock_hint: bool = field(default=False, repr=False, compare=False, kw_only=True)
     printed: tuple[tuple[str, str], ...] | None = field(default=None, repr=False, compare=False, kw_only=True)
-    about: tuple[Event | Operation, ...] = field(default=(), repr=False, compare=False, kw_only=True)
+    about: "tuple[Event | Operation, ...]" = field(default=(), repr=False, compare=False, kw_only=True)
     processes: int = field(default=0, repr=False, compare=False, kw_only=True)
     stall: StallReport | None = field(default=None, repr=False, compare=False, kw_only=True)
 
@@ -218,7 +216,7 @@ def broken(
     replay: str = "",
     *,
     rule: Requirement | None = None,
-    about: Event | Operation | Iterable[Event | Operation | None] | None = None,
+    about: "Event | Operation | Iterable[Event | Operation | None] | None" = None,
 ) -> CheckResult:
     """Create the result for a run that violates a property.
 
@@ -252,28 +250,24 @@ def inconclusive(headline: str, steps: Iterable[str] = (), evidence: Any = None)
 
 def nothing_checked(reason: str) -> CheckResult:
     """Create the result of a check whose input gave it nothing to verify. It is inconclusive and marked `unseen`."""
-    verdict = Verdict.HOLDS if _is_one_of_many.get() else Verdict.INCONCLUSIVE
+    is_doubtful = current_mode().doubts_empty_checks and not _is_one_of_many.get()
+    verdict = Verdict.INCONCLUSIVE if is_doubtful else Verdict.HOLDS
     return CheckResult(verdict, f"Nothing was checked: {reason}.", unseen=True)
 
 
-@contextmanager
-def checking_one_of_many() -> Iterator[None]:
+def checking_one_of_many() -> AbstractContextManager[object]:
     """Let a check with nothing to verify hold, because the caller decides whether the runs as a whole tested anything.
 
     Every search begins in a state with an empty history, and an invariant must be true there too.
     """
-    token = _is_one_of_many.set(True)
-    try:
-        yield
-    finally:
-        _is_one_of_many.reset(token)
+    return _is_one_of_many.set(True)
 
 
 def first_broken(*results: CheckResult | Verdict | bool) -> CheckResult:
     """Combine the results of several checks into one, which holds only if they all do.
 
     Returns:
-        The first result that is broken, or else one that is inconclusive, or else the last.
+        The first result that is broken, or else one that is inconclusive or verified nothing, or else the last.
 
     Raises:
         Mistake: If there is no argument, or if one is not a bool, a `Verdict` or a `CheckResult`.
@@ -284,7 +278,8 @@ def first_broken(*results: CheckResult | Verdict | bool) -> CheckResult:
     failed = [answer for answer in answers if answer.verdict is Verdict.BROKEN]
     undecided = [answer for answer in answers if answer.verdict is Verdict.INCONCLUSIVE]
     undecided.sort(key=lambda answer: answer.unseen)  # A search excuses an unseen result, so it must hide no other.
-    return (failed or undecided or answers[-1:])[0]
+    unseen = [answer for answer in answers if answer.unseen]  # Otherwise, a search would count the check as exercised.
+    return (failed or undecided or unseen or answers[-1:])[0]
 
 
 def _as_result(value: object, position: int) -> CheckResult:
@@ -306,7 +301,7 @@ def to_do(sentence: str) -> CheckResult:
     return CheckResult(Verdict.BROKEN, sentence, to_do=True)
 
 
-class Check(Generic[P]):
+class Check[**P]:
     """A callable property, which consists of a statement, a function that returns a `CheckResult`, and a hint.
 
     The statement is the first paragraph of the function's docstring. Use the `check` decorator to create one.
@@ -333,7 +328,7 @@ class Check(Generic[P]):
         return f"<check: {self.sentence}>"
 
 
-def check(*, hint: str, denial: str = "") -> Callable[[Callable[P, CheckResult]], Check[P]]:
+def check[**P](*, hint: str, denial: str = "") -> Callable[[Callable[P, CheckResult]], Check[P]]:
     """Turn a function that returns a `CheckResult` into a `Check`.
 
     Args:

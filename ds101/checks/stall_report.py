@@ -1,7 +1,5 @@
 """The explanation of a stall as plain data, which `ds101.trials.stalls` builds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 from typing import NamedTuple

@@ -10,8 +10,6 @@ these events beside their times. The checkers compare only times, so they work o
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from copy import copy
 from itertools import groupby

@@ -1,7 +1,5 @@
 """`UNKNOWN`, the placeholder for a reply that the client never received."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from ds101.errors import Inconclusive

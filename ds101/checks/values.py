@@ -9,8 +9,6 @@ through `hashable`, which keeps the types apart at every level of nesting.
 {'x': (True, 2.5)}
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Set
 from contextlib import suppress
 from copy import copy

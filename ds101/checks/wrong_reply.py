@@ -1,7 +1,5 @@
 """Find the events in a trace that a check has rejected, such as the message that carried a wrong reply."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby
 

@@ -26,6 +26,7 @@ The process of one node:
 - commands.py           the commands that the controller sends to a node
 - inbound.py            incoming connections
 - timers.py             timers, measured on the node's own clock
+- skewed_time.py        makes `time.time()` and the like follow that clock
 - journal.py            durable storage
 
 Both sides:

@@ -5,8 +5,6 @@ only because it has not been scheduled. Giving up on it then would let a method 
 fault has taken effect.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

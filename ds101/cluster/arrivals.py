@@ -8,8 +8,6 @@ waiting message is delivered only after the control connection has been read, an
 message's due time drops it even if that partition has healed since.
 """
 
-from __future__ import annotations
-
 import asyncio
 import heapq
 import itertools
@@ -18,7 +16,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from math import inf
 from time import perf_counter
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ds101.cluster.frames import DUE_MARK, Envelope, decode_envelope, split_due
 from ds101.world.faults import Fault, Partition
@@ -27,10 +25,8 @@ from ds101.world.network import Network
 MAX_PAST_PARTITIONS = 1_000
 RELEASED = -inf  # the due time of a message whose hold has ended, which goes before all others
 
-Connection = TypeVar("Connection")
 
-
-class Arrival(NamedTuple, Generic[Connection]):
+class Arrival[Connection](NamedTuple):
     """A message that is waiting. `order` counts the messages as they come in."""
 
     due: float
@@ -65,7 +61,7 @@ class BusyLink:
     earliest_due: float = -inf
 
 
-class Arrivals(Generic[Connection]):
+class Arrivals[Connection]:
     """The last stretch of every link to one process. Times are those of `perf_counter`, which all processes share.
 
     Args:

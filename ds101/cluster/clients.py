@@ -5,8 +5,6 @@ sending to that address. The calling threads only encode requests and record ope
 loop thread. As a result, a message is sent completely or not at all, even if the caller is interrupted.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from collections.abc import Callable

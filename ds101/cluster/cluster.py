@@ -18,8 +18,6 @@ Traceback (most recent call last):
 ds101.errors.Unreachable: n1 has crashed, so the connection was refused. Restart it, or call another node.
 """
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Mapping, Sequence
 from functools import partial
@@ -41,7 +39,7 @@ if TYPE_CHECKING:
 
 TRACE_LIMIT = 200_000  # the maximum number of events in the trace
 MAX_PORT = 65_535
-FILES_PER_NODE = 5  # open files in the supervisor, which is the process that needs the most
+FILES_PER_NODE = 7  # open files in the supervisor, which is the process that needs the most
 
 
 class Cluster(World):
@@ -99,7 +97,7 @@ class Cluster(World):
             if self._engine.closed:
                 self._finalizer.detach()  # Python would ignore an interrupt that arrived while it ran.
 
-    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None) -> Live:
+    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None) -> "Live":
         """Return an interactive view that shows recent events in slow motion and lets you crash the real processes.
 
         Args:

@@ -3,8 +3,6 @@
 Each command carries a number. When the command is done, the node sends an answer with the same number.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any, Protocol
@@ -15,6 +13,7 @@ from ds101.cluster.arrivals import Arrivals
 from ds101.cluster.control import Channel
 from ds101.cluster.outbound import OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
+from ds101.cluster.skewed_time import SYSTEM_TIME
 from ds101.cluster.timers import Timers
 from ds101.errors import Mistake
 from ds101.introspection.code_transfer import dump, load
@@ -44,6 +43,7 @@ class CommandTarget(Protocol):
     crash_points: dict[str, CrashPoint]
 
     def run_handler(self, event: str, handler: Callable[..., None], *arguments: Any) -> bool: ...
+    def delegate_accepting(self) -> None: ...
     def open_barrier(self) -> None: ...
     def disconnect(self) -> None: ...
 
@@ -83,6 +83,7 @@ class Commands:
     def _do_begin(self, number: int, began: int) -> None:
         process = self._process
         process.recorder.began = began
+        process.delegate_accepting()  # Any earlier, and all connections between the nodes would queue for one process.
         process.cause = process.recorder.record("start" if self._incarnation == 0 else "restart")
         if process.run_handler("start", start_node, process.node):
             process.open_barrier()
@@ -110,6 +111,7 @@ class Commands:
         process = self._process
         before = process.clock.now()
         process.clock.skew(offset, rate)
+        SYSTEM_TIME.skew(offset, rate)
         process.timers.rate_changed(before)
         self._answer(number)
 

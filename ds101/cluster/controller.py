@@ -5,8 +5,6 @@ Its methods are called on the user's thread. The state that they change belongs 
 are stopped when it is garbage collected, so nothing here may refer to it.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 import time

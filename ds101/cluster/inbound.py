@@ -3,6 +3,7 @@
 A connection from within the cluster starts with the cluster's token, and its messages are trusted. A plain socket may
 send anything. It receives an error reply for invalid input, and it is assigned an address to which any node can reply.
 The exceptions are a web request and, on Linux, a socket of another user, either of which closes the connection.
+The trace records each refused message of such a socket as a drop.
 
 A plain socket may *half-close* its connection: it stops sending, but still reads. The node closes the connection at
 once if no reply can follow: each request's handler has replied, and has neither set a timer, sent a message to a node,
@@ -10,9 +11,8 @@ nor kept the socket's address. Otherwise, it cannot know how many replies will f
 a client from one that has left. So the connection *lingers* until the node has written nothing to it for a while.
 """
 
-from __future__ import annotations
-
 import asyncio
+from contextlib import suppress
 from typing import Any, Protocol
 
 import msgspec
@@ -21,7 +21,8 @@ from ds101.cluster.arrivals import Arrivals
 from ds101.cluster.frames import Envelope, Lines, TooLongError, encode_line
 from ds101.cluster.outbound import MAX_QUEUED, OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
-from ds101.processes.other_users import UNKNOWN_USER, is_check_quick, refusal
+from ds101.model.messages import TypeRegistry
+from ds101.processes.other_users import UNKNOWN, peer_user, refusal
 from ds101.processes.web_requests import begins_web_request
 
 EXAMPLE = 'A message is a line such as {"type": "Greet", "body": {"name": "Ada"}}.'
@@ -48,6 +49,7 @@ class Receiver(Protocol):
     arrivals: Arrivals[InboundConnection]
     outbound: OutboundConnections
     recorder: NodeRecorder
+    types: TypeRegistry
     raw: dict[str, InboundConnection]
     raw_count: int
     follow_ups: int
@@ -60,12 +62,12 @@ class Receiver(Protocol):
 class InboundConnection(asyncio.Protocol):
     """An incoming connection to this node."""
 
-    def __init__(self, process: Receiver) -> None:
+    def __init__(self, process: Receiver, user: int | None = None) -> None:
         self._process = process
         self._lines = Lines()
         self._transport: asyncio.Transport | None = None
         self._trusted = False
-        self._refusal: str | None = None  # why a plain socket's user is refused, or None if that is not known yet
+        self._user = user  # the `peer_user`, or None if it has not been looked up yet
         self._raw_name = ""
         self._unanswered = 0  # An estimate, because a reply does not name its request.
         self._replies = 0
@@ -75,8 +77,6 @@ class InboundConnection(asyncio.Protocol):
         assert isinstance(transport, asyncio.Transport)
         self._transport = transport
         self._socket = transport.get_extra_info("socket")
-        if is_check_quick():  # A slow check waits for the first line, since most connections begin with the token.
-            self._refusal = refusal(self._socket)
 
     def data_received(self, data: bytes) -> None:
         process = self._process
@@ -86,7 +86,7 @@ class InboundConnection(asyncio.Protocol):
             self.send_error("This line exceeds the size limit for a message. End each message with a newline.")
             self.close()
             return
-        for line in lines:
+        for number, line in enumerate(lines):
             if self._trusted:
                 process.arrivals.add(line, self)
             elif line == process.outbound.token.encode():
@@ -95,7 +95,7 @@ class InboundConnection(asyncio.Protocol):
                 self.send_error("This node serves only its own cluster. Use the curl command that its panel shows.")
                 self.close()
                 return
-            elif self._is_refused():
+            elif self._is_refused(lines[number:]):
                 self.close()
                 return
             elif begins_web_request(line):
@@ -105,15 +105,23 @@ class InboundConnection(asyncio.Protocol):
             else:
                 self._receive_raw(line)
 
-    def _is_refused(self) -> bool:
-        """Return whether a plain socket may be another user's, and if so, say why it is refused."""
-        if self._refusal is None:
-            self._refusal = refusal(self._socket)
-        if self._refusal:
-            self.send_error(self._refusal)
-        if self._refusal == UNKNOWN_USER:  # The socket has probably been closed, so nobody reads the error.
-            print(f"Ignored a message from a plain socket. {UNKNOWN_USER}", flush=True)
-        return bool(self._refusal)
+    def _is_refused(self, lines: list[bytes]) -> bool:
+        """Return whether a plain socket may be another user's, and if so, say why, and record its lines as dropped."""
+        if self._user is None:
+            self._user = peer_user(self._socket)
+        reason = refusal(self._user)
+        if not reason:
+            return False
+        self.send_error(reason)
+        if self._user == UNKNOWN:  # The socket has probably been closed, so nobody reads the error.
+            print(f"Ignored a message from a plain socket. {reason}", flush=True)
+        for line in lines + self._lines.feed(b"\n" * self._lines.unfinished):
+            with suppress(msgspec.DecodeError, UnicodeDecodeError, OverflowError, RecursionError):
+                name = decode_raw(line).type
+                # Another user must not be able to put text into the trace.
+                envelope = self._wrap(RawMessage(name if self._process.types.get(name) else "Message"))
+                self._process.recorder.dropped(envelope, "unknown user" if self._user == UNKNOWN else "another user")
+        return True
 
     def eof_received(self) -> bool:
         """Handle a last line without a newline, and return whether the connection stays open for replies."""

@@ -16,8 +16,6 @@ file has no name (`ds101.processes.disk`). So the current records move in place,
 ```
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 

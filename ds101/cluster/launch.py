@@ -3,8 +3,6 @@
 Every node completes a step before any node begins the next, so a handler never sends to a node that is not connected.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -52,7 +50,7 @@ def _process_spec(
     port = cluster.members.by_id[name].port if incarnation else first and first + cluster.nodes.index(name)
     config = NodeConfig(
         name, cluster.nodes, incarnation, str(cluster.seed), cluster.control_address, cluster.members.token, port,
-        not first, cluster.watched, cluster.clients.recorder.max_bytes,
+        not first, cluster.watched, cluster.clients.recorder.max_bytes, cluster.mode,
     )  # fmt: skip
     node_class = cluster.classes[name]
     title = f"{name} ({node_class.__name__})"

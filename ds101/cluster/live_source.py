@@ -1,7 +1,5 @@
 """The adapter through which a live view follows a cluster."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext

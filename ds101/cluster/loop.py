@@ -4,21 +4,18 @@ A cell cannot use the notebook's event loop, so clusters have their own. Their m
 and wait for the loop thread. Calling one on the loop thread itself would deadlock, so it raises an error.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
-from typing import Any, TypeVar
+from typing import Any
 
 from ds101.errors import Mistake
 from ds101.processes import output
-from ds101.processes.event_loop import PreciseEventLoop
+from ds101.processes.event_loop import new_event_loop
 from ds101.processes.interrupts import done_event, uninterrupted
 
-Result = TypeVar("Result")
 CALLED_ON_LOOP_THREAD = "A cluster's methods cannot be called from its background thread. Call them from the cell."
 CALLED_IN_FORK = "This cluster belongs to the parent process and cannot be used after a fork. Create a new one here."
 POLL_INTERVAL = 0.05  # seconds between checks for process output during a long wait
@@ -40,11 +37,11 @@ class LoopThread:
 
     def __init__(self) -> None:
         self._owner = os.getpid()
-        self.loop = PreciseEventLoop()
+        self.loop = new_event_loop()
         self._thread = threading.Thread(target=self.loop.run_forever, name="ds101 worlds", daemon=True)
         self._thread.start()
 
-    def run(self, coroutine: Coroutine[Any, Any, Result]) -> Result:
+    def run[Result](self, coroutine: Coroutine[Any, Any, Result]) -> Result:
         """Run a coroutine on the loop and return its result. An interrupt ends the wait but not the coroutine."""
         with uninterrupted:
             self.check_thread(coroutine)
@@ -81,7 +78,7 @@ class LoopThread:
             raise Mistake(CALLED_ON_LOOP_THREAD if on_loop_thread else CALLED_IN_FORK)
 
 
-def _result_of(future: Future[Result]) -> Result:
+def _result_of[Result](future: Future[Result]) -> Result:
     """Wait for a future's result, and print the output of processes in the meantime."""
     done = done_event(future)
     while not done.wait(POLL_INTERVAL):

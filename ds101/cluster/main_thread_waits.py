@@ -1,21 +1,16 @@
-"""Blocking waits on the user's thread, during which it prints process output and runs scheduled calls.
-
-Deadlines use `perf_counter`. Before Python 3.13, `monotonic` would end a wait up to 15.6 ms early on Windows.
-"""
-
-from __future__ import annotations
+"""Blocking waits on the user's thread, during which it prints process output and runs scheduled calls."""
 
 import heapq
 import itertools
 import threading
 import time
-from collections import deque
 from collections.abc import Callable
+from queue import Empty, SimpleQueue
 from typing import Any
 
 from ds101.cluster.loop import POLL_INTERVAL
 from ds101.processes import output
-from ds101.processes.interrupts import OneShotEvent, done_event
+from ds101.processes.interrupts import done_event
 from ds101.units import Seconds
 from ds101.world.pending_errors import PendingErrors
 
@@ -53,28 +48,19 @@ class DeferredCalls(threading.local):
 
 
 class ImmediateCalls:
-    """Calls that other threads have queued to run on the waiting thread as soon as possible.
-
-    `queue.SimpleQueue` is unsuitable, because CPython's `get` can block forever when its timeout is a few microseconds.
-    """
+    """Calls that other threads have queued to run on the waiting thread as soon as possible."""
 
     def __init__(self) -> None:
-        self._queue: deque[Action] = deque()
-        self._wakeup = OneShotEvent()
+        self._queue = SimpleQueue[Action]()  # Unlike `Queue`, it has no lock that an interrupt could leave held.
 
     def add(self, action: Action) -> None:
-        self._queue.append(action)
-        self._wakeup.set()
+        self._queue.put(action)
 
     def run_next(self, seconds: Seconds) -> bool:
         """Wait up to `seconds` for a call, and run it. Return False if none arrived."""
-        if not self._queue:
-            wakeup = self._wakeup = OneShotEvent()
-            if not self._queue:  # Any call that is added after this check sets the new event.
-                wakeup.wait(seconds)
         try:
-            action = self._queue.popleft()
-        except IndexError:
+            action = self._queue.get(timeout=max(0.0, seconds))
+        except Empty:
             return False
         action()
         return True

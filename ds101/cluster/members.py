@@ -3,8 +3,6 @@
 Everything here runs on the loop thread (`ds101.cluster.loop`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import secrets

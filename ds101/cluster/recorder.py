@@ -3,14 +3,11 @@
 Records contain each message exactly as it was encoded for the wire. This makes recording almost free, and it means that
 a delivery record also describes the matching send. `ds101.cluster.trace_collector` decodes the records.
 
-Timestamps come from `perf_counter_ns`, which all processes on a machine share. Up to Python 3.12, the monotonic clock
-on Windows advances in steps of 16 ms, so a message would appear to arrive when it was sent, or even earlier.
+Timestamps come from `perf_counter_ns`, which all processes on a machine share.
 
 The simulation has a separate recorder (`ds101.simulation.event_buffer`). Its events come from one process and in order,
 so it has nothing to send, sort or reconstruct, and it never needs to encode a message as a line.
 """
-
-from __future__ import annotations
 
 import asyncio
 import itertools

@@ -1,8 +1,7 @@
 """Handlers for the reports that nodes send on their control connections, and for the exits of their processes."""
 
-from __future__ import annotations
-
 import asyncio
+from collections import deque
 from contextlib import suppress
 from typing import Any
 
@@ -15,6 +14,7 @@ from ds101.model.crashes import node_error
 from ds101.processes.process import KILLED
 from ds101.world.faults import CrashPoint
 
+COSTLY_RUNS = 10  # Fewer costly runs of a handler may be a single transfer of state.
 LAST_REPORTS_TIMEOUT = 0.2  # seconds to wait for the remaining reports of a process that has exited
 
 
@@ -25,6 +25,7 @@ class Reports:
         self._cluster = cluster
         self.unexpected_exits: list[str] = []  # nodes whose process ended although no fault was injected
         self.stored_bytes = dict.fromkeys(cluster.nodes, 0)  # only a `PrivateNodeProcess` reports this
+        self.costly: dict[tuple[str, str], deque[float]] = {}  # the times of the latest runs, by handler and cost
 
     def receive(self, member: Member, kind: str, arguments: list[Any]) -> None:
         """Dispatch a node's report to its handler."""
@@ -51,6 +52,9 @@ class Reports:
 
     def _on_stored(self, member: Member, size: int) -> None:
         self.stored_bytes[member.id] = size
+
+    def _on_costly(self, _: Member, handler: str, cost: str) -> None:
+        self.costly.setdefault((handler, cost), deque(maxlen=COSTLY_RUNS)).append(self._cluster.clients.now())
 
     def _on_targeted_drop(self, _: Member, type_name: str, src: str, dst: str) -> None:
         self._cluster.message_dropped(type_name, src, dst)

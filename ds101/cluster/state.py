@@ -1,7 +1,5 @@
 """The state of one cluster, which the controller shares with the code that launches nodes and handles their reports."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -18,6 +16,7 @@ from ds101.cluster.trace_collector import TraceCollector
 from ds101.cluster.watched_process import WatchedNodeProcess
 from ds101.introspection.code_transfer import dump, walk
 from ds101.model.messages import TypeRegistry
+from ds101.model.mode import current_mode
 from ds101.model.node import Node
 from ds101.model.type_discovery import constant_sentinels, discover_types
 from ds101.trace import Event
@@ -62,6 +61,7 @@ class ClusterState(RealTimeWaits):
         )
         self.active_faults: dict[str, Fault] = {}
         self.skews: dict[str, tuple[float, float]] = {}
+        self.mode = current_mode()
         self.watched: Names = ()  # the attributes whose changes are recorded
 
     @property

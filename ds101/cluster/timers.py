@@ -1,7 +1,5 @@
 """The timers of one node, running in real time."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import NamedTuple

@@ -5,9 +5,6 @@ kinds of gap. A send whose record was lost in a crash is reconstructed from its 
 flight when its receiver crashed, or had not left its sender's buffer when the sender crashed, is reported as a drop.
 """
 
-from __future__ import annotations
-
-import threading
 from collections import deque
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -18,6 +15,7 @@ import msgspec
 from ds101.cluster.frames import Envelope, decode_envelope
 from ds101.cluster.recorder import WAIT
 from ds101.event import RECONSTRUCTED
+from ds101.processes.interrupts import InterruptSafeLock
 from ds101.trace import Event, Trace, base_name
 
 Origin = tuple[int, int]  # a message's send time, in nanoseconds since the cluster started, and its Lamport timestamp
@@ -45,8 +43,8 @@ class TraceCollector:
         self._count = 0
         self._appended = 0  # the total number of batches added
         self._batches: deque[Batch] = deque()
-        self._lock = threading.Lock()
-        self._reading = threading.Lock()
+        self._lock = InterruptSafeLock()  # If an interrupt left it held, the loop thread would block forever.
+        self._reading = InterruptSafeLock()
 
     def add(self, event: Event) -> None:
         """Add an event that the cluster itself caused or observed."""

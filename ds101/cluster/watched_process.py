@@ -3,8 +3,6 @@
 This is not part of node_process.py, so that other nodes start without importing the code that compares attributes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

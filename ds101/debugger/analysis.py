@@ -1,7 +1,5 @@
 """Choose the steps of a failing run to look at first, by comparing it with other runs of the same code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain, islice

@@ -5,8 +5,6 @@ compared with an attribute only if their names match or the user's code compares
 produce so many conditions that some would match the failing runs by chance.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterable, Iterator
@@ -14,6 +12,7 @@ from functools import cache, lru_cache
 from typing import Any
 
 from ds101.debugger.state_summary import COLLECTIONS, Summary, compare
+from ds101.introspection.cell_syntax import parse_executed
 
 SENDER = "sender"
 RELATIONS = {"==": "equal to", "!=": "different from", "<": "less than", ">": "greater than"}
@@ -86,10 +85,7 @@ def compared_names(files: Iterable[str]) -> Pairs:
     """Return the pairs of a field and an attribute that appear together in a comparison in these files."""
     pairs: set[tuple[str, str]] = set()
     for file in files:
-        try:
-            tree = ast.parse("".join(linecache.getlines(file)))
-        except (SyntaxError, ValueError):  # A cell may contain IPython commands.
-            continue
+        tree = parse_executed("".join(linecache.getlines(file)))
         for function in ast.walk(tree):
             if isinstance(function, ast.FunctionDef):
                 pairs.update(_compared_in(function))

@@ -1,9 +1,7 @@
 """Describe each step of a run in terms that can recur in other runs, whatever their node names and values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, suppress
+from contextlib import contextmanager, suppress
 from time import process_time
 from typing import Any, NamedTuple
 
@@ -74,10 +72,12 @@ class Profiler:
         """Whether the deadline has passed, in which case the latest run may be incomplete."""
         return process_time() > self._deadline
 
-    def observing(self) -> AbstractContextManager[None]:
+    @contextmanager
+    def observing(self) -> Iterator[None]:
         """Forget the previous run, and return a context in which to perform the next one."""
         self._observations, self._states = {}, {}
-        return observing_steps(self._observe)
+        with self._tracer.monitoring(), observing_steps(self._observe):
+            yield
 
     def steps_of(self, trace: Trace) -> dict[str, StepProfile]:
         """Return the profile of each step of the run that was observed, by the ID of its event."""

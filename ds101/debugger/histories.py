@@ -4,8 +4,6 @@
 [7, '3, ', 2]
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A step that the analysis suggests looking at first."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ds101.debugger.recording import Step

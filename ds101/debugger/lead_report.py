@@ -1,7 +1,5 @@
 """The section of a report that lists the steps to look at first, as text and as static HTML."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -193,7 +191,7 @@ def _function_lines(recording: Recording, step: Step, function: Function) -> Ite
 def _docstring_lines(code: str) -> range:
     try:
         function = ast.parse(code).body[0]
-    except (SyntaxError, ValueError, IndexError):
+    except SyntaxError, ValueError, IndexError:
         return range(0)
     if not isinstance(function, ast.FunctionDef) or ast.get_docstring(function) is None:
         return range(0)

@@ -1,18 +1,20 @@
 """Find out which lines of the user's code a handler runs, and which of them send its messages."""
 
-from __future__ import annotations
-
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, cast
 
+from ds101.introspection.real_inputs import TOOL_IDS
 from ds101.model.node import Node
 from ds101.model.student_state import is_own_code
 from ds101.world.effects import OutgoingMessage, Saved
 from ds101.world.handler_run import Killed, NodeContext
 from ds101.world.step_observer import HandlerCall
+
+_monitoring_lock = threading.RLock()  # Threads take turns, so that they cannot use up the IDs.
 
 
 class Line(NamedTuple):
@@ -28,29 +30,48 @@ def is_own_frame(frame: FrameType) -> bool:
 
 
 class PathTracer:
-    """A tracer that collects only the set of lines that ran, which is several times faster than a `LineTracer`."""
+    """A tracer that collects only the set of lines that ran, which is many times faster than a `LineTracer`.
+
+    It uses `sys.monitoring`, so a line of a library costs nothing after its first execution. Starting to monitor is
+    expensive, so `monitoring` spans a whole run, and `run` marks the handlers in it.
+    """
 
     def __init__(self) -> None:
         self.lines: set[tuple[str, int]] = set()
         self._is_own: dict[str, bool] = {}  # By file name.
+        self._thread: int | None = None  # The thread that is running a handler. Monitoring reports all threads.
+
+    @contextmanager
+    def monitoring(self) -> Iterator[None]:
+        """Return the context in which to call `run`."""
+        with _monitoring_lock:
+            tool = next(tool for tool in TOOL_IDS if sys.monitoring.get_tool(tool) is None)
+            sys.monitoring.use_tool_id(tool, "ds101")
+            try:
+                sys.monitoring.register_callback(tool, sys.monitoring.events.LINE, self._on_line)
+                sys.monitoring.set_events(tool, sys.monitoring.events.LINE)
+                yield
+            finally:
+                sys.monitoring.free_tool_id(tool)  # This also removes the events and the callback.
 
     def run(self, call: HandlerCall) -> None:
         """Run a handler, and replace `lines` with the files and numbers of the lines that it ran."""
-        lines = self.lines = set()
-        is_own = self._is_own
+        self.lines = set()
+        self._thread = threading.get_ident()
+        try:
+            call.run()
+        finally:
+            self._thread = None
 
-        def on_line(frame: FrameType, event: str, _argument: Any) -> Any:
-            if event == "line":
-                lines.add((frame.f_code.co_filename, frame.f_lineno))
-            return on_line
-
-        def on_call(frame: FrameType, _event: str, _argument: Any) -> Any:
-            file = frame.f_code.co_filename
-            if file not in is_own:
-                is_own[file] = is_own_frame(frame)
-            return on_line if is_own[file] else None
-
-        run_traced(call, on_call)
+    def _on_line(self, code: CodeType, number: int) -> object:
+        file = code.co_filename
+        if file not in self._is_own:
+            self._is_own[file] = is_own_frame(sys._getframe(1))
+        if not self._is_own[file]:
+            return sys.monitoring.DISABLE
+        if self._thread == threading.get_ident():
+            self.lines.add((file, number))
+        return None
 
 
 class LineTracer:
@@ -94,6 +115,8 @@ class LineTracer:
                     self._on_note(str(frame.f_locals["text"]))
             return None
         code = frame.f_code
+        if code.co_name == "__annotate__":  # Python generates it, and calls it on the first use of a message class.
+            return None
         self._note_effects()
         self.functions[code] = None
         self._stack.append(Line(code.co_filename, frame.f_lineno))

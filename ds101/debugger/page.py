@@ -1,13 +1,12 @@
 """The debugger as a notebook output, and as a file that a browser can open."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from collections.abc import Sequence
 from functools import cached_property
 from pathlib import Path
 
+from ds101.atomic_write import save_file
 from ds101.checks.render import with_code
 from ds101.debugger.lead import Lead
 from ds101.debugger.lead_report import leads_as_html, leads_as_text
@@ -110,8 +109,7 @@ class Debugger:
 
     def save(self, path: str | Path) -> None:
         """Write the debugger to one HTML file, which needs neither Python nor a network."""
-        page = PAGE % (with_code(self.headline), self.html())
-        Path(path).write_text(page, encoding="utf-8", errors="replace")  # The headline may have a lone surrogate.
+        save_file(path, PAGE % (with_code(self.headline), self.html()))
 
 
 def _fragment(payload: Payload, detail: Detail, fallback: str) -> str:

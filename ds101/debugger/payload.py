@@ -3,8 +3,6 @@
 A stop is always referred to by its index in the whole run, even if some stops are left out.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence

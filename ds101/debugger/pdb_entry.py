@@ -1,7 +1,5 @@
 """Enter `pdb` at the first line of one step of a run."""
 
-from __future__ import annotations
-
 import bdb
 import signal
 import sys

@@ -5,8 +5,6 @@ best fact. Ranking lines of code in the same way does not work, because a weaken
 run.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from math import comb, sqrt

@@ -1,7 +1,5 @@
 """Record each step of a run: the lines that ran, the state changes, the messages sent and the output."""
 
-from __future__ import annotations
-
 import io
 import linecache
 import sys

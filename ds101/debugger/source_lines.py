@@ -1,16 +1,13 @@
 """Find the text, the statement and the function of a line of the user's code."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re
-import warnings
 from collections.abc import Collection, Sequence
-from contextlib import suppress
 from functools import lru_cache
 
 from ds101.debugger.line_tracer import Line
+from ds101.introspection.cell_syntax import parse_executed
 from ds101.text import plain
 
 MAX_LINES = 13
@@ -91,11 +88,9 @@ def enclosing_statements(line: Line) -> list[ast.stmt]:
 def _statements_by_line(source: str) -> dict[int, list[ast.stmt]]:
     statements: dict[int, list[ast.stmt]] = {}
     without_magics = re.sub(r"(?m)^[%!]", "#", source)
-    # The student saw any warning when the cell ran.
-    with suppress(SyntaxError, ValueError), warnings.catch_warnings(action="ignore"):
-        for node in ast.walk(ast.parse(without_magics)):
-            if isinstance(node, ast.stmt):
-                first = min(each.lineno for each in (node, *getattr(node, "decorator_list", ())))
-                for number in range(first, _extent(node).stop):
-                    statements.setdefault(number, []).append(node)
+    for node in ast.walk(parse_executed(without_magics)):
+        if isinstance(node, ast.stmt):
+            first = min(each.lineno for each in (node, *getattr(node, "decorator_list", ())))
+            for number in range(first, _extent(node).stop):
+                statements.setdefault(number, []).append(node)
     return statements

@@ -6,8 +6,6 @@
 ['`self.term` rose', '`self.log` shrank', 'an entry of `self.acked` fell']
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Mapping
 from enum import Enum

@@ -3,8 +3,6 @@
 Every step is a stop. So is everything that happens between steps, such as a crash, a lost message or a client's call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ Comparing runs says little about a long run of a replicated store, because few s
 of the nodes is unknown, so a request is recognized by the names that appear in their messages and state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from string import digits
 

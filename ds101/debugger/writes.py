@@ -1,7 +1,5 @@
 """Find the variables that a line of the student's code reads or writes."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 

@@ -38,44 +38,18 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.draw.failure_summary import picture_of, steps_of
-    from ds101.draw.page import as_html
-    from ds101.draw.plots import bars, curve, dots
-    from ds101.draw.requests import requests
-    from ds101.draw.spacetime import spacetime
-    from ds101.draw.text_view import as_text
-    from ds101.draw.timeline import Bar, timeline
-    from ds101.draw.topology import topology
+    from ds101.draw.failure_summary import picture_of as picture_of
+    from ds101.draw.failure_summary import steps_of as steps_of
+    from ds101.draw.page import as_html as as_html
+    from ds101.draw.plots import bars as bars
+    from ds101.draw.plots import curve as curve
+    from ds101.draw.plots import dots as dots
+    from ds101.draw.requests import requests as requests
+    from ds101.draw.spacetime import spacetime as spacetime
+    from ds101.draw.text_view import as_text as as_text
+    from ds101.draw.timeline import Bar as Bar
+    from ds101.draw.timeline import timeline as timeline
+    from ds101.draw.topology import topology as topology
 
-__all__ = [
-    "Bar",
-    "as_html",
-    "as_text",
-    "bars",
-    "curve",
-    "dots",
-    "picture_of",
-    "requests",
-    "spacetime",
-    "steps_of",
-    "timeline",
-    "topology",
-]
 # The imports are lazy because every grading sandbox imports this package, often only to format text.
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        "Bar": "timeline",
-        "as_html": "page",
-        "as_text": "text_view",
-        "bars": "plots",
-        "curve": "plots",
-        "dots": "plots",
-        "picture_of": "failure_summary",
-        "requests": "requests",
-        "spacetime": "spacetime",
-        "steps_of": "failure_summary",
-        "timeline": "timeline",
-        "topology": "topology",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

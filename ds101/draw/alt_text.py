@@ -1,7 +1,5 @@
 """The alternative text of a space-time diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.draw.diagram import DiagramModel, MessagePath, Step

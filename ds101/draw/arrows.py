@@ -1,7 +1,5 @@
 """The geometry of message arrows: where each one starts and ends, and how its ends are drawn."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import dataclass, field

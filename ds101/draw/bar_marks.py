@@ -1,7 +1,5 @@
 """The symbols of a timeline and their legend. Any two symbols differ in shape or pattern as well as in color."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

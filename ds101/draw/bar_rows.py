@@ -1,20 +1,15 @@
 """The rows of a timeline. Only bars that overlap in time get separate rows, because rows suggest concurrency."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
-from typing import TypeVar
 
 from ds101.draw.timescale import Interval
-
-AnyInterval = TypeVar("AnyInterval", bound=Interval)
 
 ROUNDING = 1e-9  # An overlap of this many seconds is a rounding error.
 LABEL_GAP = 4  # The minimum distance between two labels, in pixels.
 
 
-def rows_of(bars: Iterable[AnyInterval]) -> list[list[AnyInterval]]:
+def rows_of[AnyInterval: Interval](bars: Iterable[AnyInterval]) -> list[list[AnyInterval]]:
     """Pack bars into as few rows as possible, each in order of time."""
     rows: list[list[AnyInterval]] = []
     for bar in sorted(bars, key=lambda bar: (bar.began, _end(bar))):

@@ -1,7 +1,5 @@
 """The conversion of a trace's events into steps and message paths."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import takewhile
 from operator import attrgetter

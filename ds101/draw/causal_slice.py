@@ -4,8 +4,6 @@ A step depends on the steps that sent the messages it receives, and on the previ
 happens-before relation (1978). Faults take priority over other dependencies, because they usually explain the most.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 

@@ -8,8 +8,6 @@
 "answers['n2'] Reply(7) → Reply(8)"
 """
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 
@@ -67,7 +65,7 @@ def _items(text: str) -> dict[str, str]:
         return {}
     try:
         value = ast.parse(text, mode="eval").body
-    except (SyntaxError, ValueError, MemoryError, RecursionError):
+    except SyntaxError, ValueError, MemoryError, RecursionError:
         return {}
     parts: list[tuple[str, ast.expr]] = []
     if isinstance(value, ast.Dict):

@@ -1,7 +1,5 @@
 """Collision detection for labels, using a grid of the shapes that have already been drawn."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 BUCKET = 32.0  # Height of a bucket in pixels. Only boxes that share a bucket are compared.

@@ -5,8 +5,6 @@ drawn as one dot on one lane. A `MessagePath` follows one copy of a message from
 step that received it (its head).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property

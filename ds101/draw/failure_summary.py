@@ -4,8 +4,6 @@ Each line of text is a `Row`, with columns for the participants, the event, and 
 A row that describes the execution of a handler carries the number of that step, which the debugger uses too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -186,6 +184,14 @@ def _fit_changes(line: Line, room: int) -> tuple[tuple[str, ...], bool]:
     kept = line.changes
     markers = line.markers
     while len(kept) > 1 and sum(len(COLUMN_SEPARATOR + column) for column in (*kept, *markers)) > room:
-        kept = kept[:-1]
+        kept = _without_least_important(kept, receiver=line.who.rpartition(" ")[2])
         markers = ("…", *line.markers)
     return kept, kept != line.changes
+
+
+def _without_least_important(changes: tuple[str, ...], receiver: str) -> tuple[str, ...]:
+    """Drop one change from the end. Changes to strings, such as `role 'candidate' → 'leader'`, are dropped last."""
+    index = max(range(len(changes)), key=lambda index: ("' → '" not in changes[index], index))
+    if index == 0 and changes[0].startswith(f"{receiver}: "):  # Only the first change has the name of the node.
+        return f"{receiver}: {changes[1]}", *changes[2:]
+    return changes[:index] + changes[index + 1 :]

@@ -1,7 +1,5 @@
 """The candidate positions for a label, each with a cost."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
@@ -14,7 +12,15 @@ MAX_SLOPE = 0.42  # A label is rotated along its arrow up to this slope. On a st
 HALF_HEIGHT = SIZE * 0.56  # Half the height of a label.
 PADDING = 3.0  # Pixels of free space on each side of a label.
 ABOVE, BELOW = -9.0, 10.0  # Pixels from the arrow to the center of the text.
-BELOW_COST, OFF_CENTER_COST, DISTANCE_COST, OTHER_END_COST = 6.0, 2.0, 7.0, 4.0
+LANE_PADDING, HEAD_PADDING = 8.0, 14.0  # Pixels between a label and a lane, without and with an arrowhead between them.
+MIN_SHIFT = 8.0  # A label with less room than this to move sideways stays centered.
+LOOP_OFFSET = 32.0  # Pixels from a lane to the label of a loop, which must clear the curve.
+
+# Each of these is below the costs of covering a shape, in `label_placement`.
+BELOW_COST = 6.0
+TOWARD_END_COST, AWAY_FROM_END_COST = 2.0, 5.0  # For moving off center, relative to the arrow's preferred end.
+DISTANCE_COST = 7.0  # For each lane between the label and the nearer end of its arrow.
+OTHER_END_COST = 4.0  # For being nearer to the end that is not preferred.
 
 
 @dataclass(slots=True)
@@ -35,7 +41,7 @@ class Candidate:
 def along(arrow: Arrow, width: float, lanes: Sequence[float]) -> list[Candidate]:
     """Return candidates for a message label: above or below its arrow, on top of a steep one, or beside a loop."""
     if arrow.loop:
-        return [Candidate(0.0, arrow.x0 + 32 + width / 2, (arrow.y0 + arrow.y1) / 2, 0.0)]
+        return [Candidate(0.0, arrow.x0 + LOOP_OFFSET + width / 2, (arrow.y0 + arrow.y1) / 2, 0.0)]
     slope = arrow.slope
     middles = _middles(arrow, width, lanes)
     if abs(slope) > MAX_SLOPE:
@@ -59,24 +65,29 @@ def _middles(arrow: Arrow, width: float, lanes: Sequence[float]) -> list[tuple[f
     direction = 1 if arrow.x1 > arrow.x0 else -1
     low, high = (arrow.x0, arrow.x1) if direction == 1 else (arrow.x1, arrow.x0)
     spans = list(pairwise([low, *(x for x in lanes if low < x < high), high]))[::direction]  # From tail to head.
-    at_head, is_stub = arrow.starts == "open", arrow.starts == "open" or arrow.ends != "head"
-    if len(spans) == 1 and is_stub and high - low < width + 16:  # The label may extend past the free end.
-        at_lane = arrow.x1 - direction * (width / 2 + 14) if at_head else arrow.x0 + direction * (width / 2 + 8)
-        return [(0.0, at_lane), (DISTANCE_COST, at_lane + (-direction if at_head else direction) * (high - low) / 3)]
+    has_free_end = arrow.starts == "open" or arrow.ends != "head"
+    if len(spans) == 1 and has_free_end and high - low < width + 2 * LANE_PADDING:
+        # The label does not fit, so it starts at the lane and extends past the free end.
+        if arrow.starts == "open":
+            lane, outward, padding = arrow.x1, -direction, HEAD_PADDING
+        else:
+            lane, outward, padding = arrow.x0, direction, LANE_PADDING
+        at_lane = lane + outward * (width / 2 + padding)
+        return [(0.0, at_lane), (DISTANCE_COST, at_lane + outward * (high - low) / 3)]
     tail = arrow.message_path.tail
     near_head = tail is not None and len(tail.departures) > 1
     preferred = direction if near_head else -direction
     positions = []
     for number, (left, right) in enumerate(spans):
-        far = len(spans) - 1 - number if near_head else number
-        near = min(far, len(spans) - 1 - far)
-        cost = DISTANCE_COST * near + (OTHER_END_COST if near < far else 0.0)
-        middle, slack = (left + right) / 2, (right - left - width) / 2 - 8
+        to_preferred_end = len(spans) - 1 - number if near_head else number
+        to_nearer_end = min(to_preferred_end, len(spans) - 1 - to_preferred_end)
+        cost = DISTANCE_COST * to_nearer_end + (OTHER_END_COST if to_nearer_end < to_preferred_end else 0.0)
+        middle, slack = (left + right) / 2, (right - left - width) / 2 - LANE_PADDING
         positions.append((cost, middle))
-        if slack > 8:
+        if slack > MIN_SHIFT:
             positions += [
-                (cost + OFF_CENTER_COST, middle + preferred * slack),
-                (cost + OFF_CENTER_COST + 3, middle - preferred * slack),
+                (cost + TOWARD_END_COST, middle + preferred * slack),
+                (cost + AWAY_FROM_END_COST, middle - preferred * slack),
             ]
     return positions
 

@@ -4,8 +4,6 @@ Each label tries its candidate positions, starting with the longest form of its 
 any other shape adds to the cost. If two labels still overlap, `spacetime` gives the row more space and starts over.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -13,7 +11,7 @@ from dataclasses import dataclass
 from ds101.draw.arrows import Arrow
 from ds101.draw.collision import CollisionGrid, SlantedBox
 from ds101.draw.label_candidates import Candidate, along, at_free_end
-from ds101.draw.layout import AXIS, LINE, Layout
+from ds101.draw.layout import AXIS, LINE, TEXT_PADDING, Layout
 from ds101.draw.notes import SIZE, format_cause
 from ds101.draw.text_format import fit, text_width
 from ds101.text import plain, truncate
@@ -21,6 +19,15 @@ from ds101.text import plain, truncate
 LABEL_COST, MARKER_COST, LANE_COST, ARROW_COST = 1000.0, 120.0, 60.0, 26.0  # The costs of covering other shapes.
 SHORTER_COST, NO_FIELDS_COST = 22.0, 30.0  # The costs of abbreviating a label.
 UNREADABLE = LABEL_COST
+
+# Sizes in pixels.
+MARKER_RADIUS = 5.0
+LANE_CLEARANCE = 4.0  # A label that comes this close to a lane counts as crossing it.
+GAP_PADDING = 14.0  # A label fits between two lanes if it leaves this much of the gap free.
+CRAMPED_PADDING = 22.0  # A row grows for the sake of a label's fields only if they would leave this much free.
+MIN_LABEL_WIDTH = 30.0
+
+MAX_CAUSE_LENGTH, MAX_SENDER_LENGTH = 40, 20  # In characters.
 
 
 @dataclass(slots=True)
@@ -42,7 +49,7 @@ class Label:
 def place_labels(arrows: Sequence[Arrow], layout: Layout, taken: Iterable[SlantedBox] = ()) -> list[Label]:
     """Return a label for every arrow, placing those with the fewest options first."""
     placer = _Placer(arrows, layout, taken)
-    for arrow in sorted(arrows, key=lambda arrow: (abs(arrow.x1 - arrow.x0), arrow.y0)):
+    for arrow in sorted(arrows, key=lambda arrow: (abs(arrow.x1 - arrow.x0), arrow.y0)):  # Short arrows have fewer.
         placer.place(arrow)
     return placer.labels
 
@@ -51,7 +58,7 @@ def cause_of(arrow: Arrow) -> str:
     """Return the note beside a lost message's cross, which explains why it was lost."""
     if arrow.ends != "cross":
         return ""
-    cause = truncate(format_cause(arrow.message_path.lost or ""), 40)
+    cause = truncate(format_cause(arrow.message_path.lost or ""), MAX_CAUSE_LENGTH)
     return f"{cause} (to {' '.join(arrow.receivers)})" if arrow.more else cause
 
 
@@ -72,7 +79,7 @@ def suffix_of(arrow: Arrow) -> str:
     if message_path.receiver != message_path.dst:
         parts.append(f"→ {' '.join(arrow.receivers)}")
     if message_path.sender != message_path.src:
-        parts.append(f"← {plain(truncate(message_path.sender, 20))}")
+        parts.append(f"← {plain(truncate(message_path.sender, MAX_SENDER_LENGTH))}")
     return " ".join(parts)
 
 
@@ -90,11 +97,13 @@ class _Placer:
             low, high = min(arrow.x0, arrow.x1), max(arrow.x0, arrow.x1)
             self._labels.add(SlantedBox(low, high, arrow.y_at(low), arrow.slope, 0.5), ARROW_COST)
             if arrow.ends == "cross":
-                self._labels.add(SlantedBox(arrow.x1 - 5, arrow.x1 + 5, arrow.y1, 0.0, 2.5), MARKER_COST)
+                cross = SlantedBox(arrow.x1 - MARKER_RADIUS, arrow.x1 + MARKER_RADIUS, arrow.y1, 0.0, MARKER_RADIUS / 2)
+                self._labels.add(cross, MARKER_COST)
         for place in layout.places.values():
-            self._markers.add(SlantedBox(place.x - 5, place.x + 5, place.y, 0.0, 5), MARKER_COST)
+            marker = SlantedBox(place.x - MARKER_RADIUS, place.x + MARKER_RADIUS, place.y, 0.0, MARKER_RADIUS)
+            self._markers.add(marker, MARKER_COST)
             for number, line in enumerate(place.lines):
-                y, right = place.first_line + LINE * number, place.x + 12 + line.width
+                y, right = place.first_line + LINE * number, place.x + TEXT_PADDING + line.width
                 self._labels.add(SlantedBox(place.x + 8, right, y, 0.0, LINE / 2 - 1), LABEL_COST)
 
     def place(self, arrow: Arrow) -> None:
@@ -122,24 +131,23 @@ class _Placer:
         forms = list(message_path.forms)
         forms_with_fields = len(forms) - 2 if message_path.body else len(forms)  # The last two forms show no fields.
         aside_width = text_width(aside, SIZE) + 6 if aside else 0.0
-        room = gap - 14 - aside_width
+        room = gap - GAP_PADDING - aside_width
         if text_width(forms[-1], SIZE) > room:
-            forms.append(fit(forms[-1], max(room, 30.0), SIZE))
+            forms.append(fit(forms[-1], max(room, MIN_LABEL_WIDTH), SIZE))
         best: Label | None = None
         for number, form in enumerate(forms):
             base_cost = SHORTER_COST * number + (NO_FIELDS_COST if number >= forms_with_fields else 0.0)
-            if best is not None and best.cost <= base_cost:
+            if best is not None and best.cost <= base_cost:  # Each further form costs more, even if it covers nothing.
                 break
             width = text_width(form, SIZE) + aside_width
-            if width > gap - 14 and not arrow.loop and form != forms[-1]:
+            if width > gap - GAP_PADDING and not arrow.loop and form != forms[-1]:
                 continue  # A shorter form is always better than crossing a lane.
             limit = best.cost - base_cost if best is not None else float("inf")
             candidate, cost = self._cheapest(along(arrow, width, self._lanes), width, limit)
             if best is None or cost + base_cost < best.cost:
-                cramped = (
-                    number >= forms_with_fields
-                    and text_width(forms[forms_with_fields - 1], SIZE) + aside_width < gap - 22
-                )
+                has_lost_fields = number >= forms_with_fields
+                with_fields = forms[forms_with_fields - 1]
+                cramped = has_lost_fields and text_width(with_fields, SIZE) + aside_width < gap - CRAMPED_PADDING
                 best = Label(arrow, form, aside, candidate, candidate.box(width), cost + base_cost, cramped)
         assert best is not None
         return best
@@ -159,9 +167,9 @@ class _Placer:
 
     def _overlap_cost(self, box: SlantedBox, limit: float) -> float:
         cost = 0.0
-        lane = bisect_left(self._lanes, box.x0 - 4)
-        if lane < len(self._lanes) and self._lanes[lane] < box.x1 + 4:
+        lane = bisect_left(self._lanes, box.x0 - LANE_CLEARANCE)
+        if lane < len(self._lanes) and self._lanes[lane] < box.x1 + LANE_CLEARANCE:
             cost += LANE_COST + self._markers.overlap_cost(box, limit)
-        if box.x0 < AXIS - 10 or box.x1 > self._layout.width - 4:
+        if box.x0 < AXIS - 10 or box.x1 > self._layout.width - 4:  # It would cover the times or leave the diagram.
             cost += LABEL_COST
         return cost + self._labels.overlap_cost(box, limit - cost) if cost < limit else cost

@@ -1,7 +1,5 @@
 """The limit on the number of lanes, which keeps the diagram of a very large simulation readable."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

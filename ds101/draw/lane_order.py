@@ -9,8 +9,6 @@ the side of the nodes that it exchanges messages with.
 (['ada', 'n1', 'n2', 'cem'], {'n2': 1})
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass

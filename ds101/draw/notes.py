@@ -1,7 +1,5 @@
 """The notes beside a lane, such as a timer that fired, a crash, a log message or the outcome of a call."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The HTML that a notebook shows for a trace: its diagram and its text view."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from html import escape
 from typing import Any

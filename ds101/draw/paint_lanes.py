@@ -1,13 +1,14 @@
-"""The background of a space-time diagram: lanes, times, partitions, client operations and full-width rows."""
+"""The background of a space-time diagram: lanes, times, partitions, client operations and full-width rows.
 
-from __future__ import annotations
+SVG positions text by its baseline, so each text is moved down by about a third of its font size to center it.
+"""
 
 from collections.abc import Sequence
 
 from ds101.draw.arrows import Wall
 from ds101.draw.diagram import DiagramModel, Step
-from ds101.draw.layout import AXIS, HEAD, PITCH, Layout, Row, top_of
-from ds101.draw.notes import format_world_event
+from ds101.draw.layout import AXIS, HEAD, NAME_SIZE, PITCH, TEXT_PADDING, Layout, Row, top_of
+from ds101.draw.notes import SIZE, format_world_event
 from ds101.draw.repeats import Fold
 from ds101.draw.selection import Gap
 from ds101.draw.spans import WALL, Call, Stretch
@@ -15,7 +16,14 @@ from ds101.draw.svg import SvgCanvas, line, number, path, rectangle, text
 from ds101.draw.text_format import Face, fit, text_width
 from ds101.text import counted, duration, plain
 
-TAG_INTERVAL = 420.0  # The lane names are repeated at intervals of about this many pixels.
+# Sizes in pixels.
+TAG_INTERVAL = 420.0  # The lane names are repeated as small tags at about this interval.
+TAG_SIZE = 10.0  # Their font size, which must match the stylesheet.
+NAME_HEIGHT, BAND_HEIGHT = 26.0, 22.0  # The box around a lane's name, and the band of a fold or a gap.
+CAPTION_PADDING = 8.0
+HATCH_INTERVAL = 9.0
+CALL_WIDTH, CALL_PITCH = 9.0, 11.0  # The bars of a client's overlapping operations are side by side.
+
 OUTCOME = {"ok": "answered", "fail": "failed", "info": "outcome unknown", "": "waiting"}
 
 
@@ -35,22 +43,20 @@ def paint_lanes(canvas: SvgCanvas, model: DiagramModel, layout: Layout, stretche
     for y in lane_tag_heights(layout):
         for stretch in stretches:
             if stretch.state != "down" and stretch.top < y < stretch.bottom:
-                label = fit(plain(stretch.lane), layout.gap - 24, 10.0)
+                label = fit(plain(stretch.lane), layout.gap - 2 * TEXT_PADDING, TAG_SIZE)
                 canvas.add("marks", text(layout.lanes[stretch.lane], y + 3.5, label, "d-halo d-tag"))
 
 
 def _name(canvas: SvgCanvas, model: DiagramModel, layout: Layout, lane: str, y: float) -> None:
-    x, label = layout.lanes[lane], fit(plain(lane), layout.gap - 24, 13.0)
-    half = max(20.0, text_width(label, 13.0) / 2 + 12)
+    x, label = layout.lanes[lane], fit(plain(lane), layout.gap - 2 * TEXT_PADDING, NAME_SIZE)
+    half = max(20.0, text_width(label, NAME_SIZE) / 2 + TEXT_PADDING)
     is_client = lane in model.clients
-    css_class, radius = ("d-client", 13) if is_client else ("d-node", 5)
+    css_class, radius = ("d-client", NAME_HEIGHT / 2) if is_client else ("d-node", 5)
     tooltip = f"{'client' if is_client else 'node'} {lane}"
     if lane in model.others:
-        css_class, tooltip = (
-            "d-node d-faint",
-            f"{lane}: filtered out, except for messages exchanged with the nodes shown",
-        )
-    canvas.add("labels", rectangle(x - half, y - 13, 2 * half, 26, css_class, radius), tooltip)
+        css_class = "d-node d-faint"
+        tooltip = f"{lane}: filtered out, except for messages exchanged with the nodes shown"
+    canvas.add("labels", rectangle(x - half, y - NAME_HEIGHT / 2, 2 * half, NAME_HEIGHT, css_class, radius), tooltip)
     canvas.add("labels", text(x, y + 4.5, label, "d-name"))
 
 
@@ -59,7 +65,8 @@ def lane_tag_heights(layout: Layout) -> list[float]:
     heights, last = [], layout.top
     for row in layout.rows:
         y = row.y - PITCH / 2
-        if row.full_width is None and y - last > TAG_INTERVAL and layout.bottom - y > TAG_INTERVAL / 2:
+        is_far_from_footer = layout.bottom - y > TAG_INTERVAL / 2  # The footer has the names too.
+        if row.full_width is None and y - last > TAG_INTERVAL and is_far_from_footer:
             heights.append(y)
             last = y
     return heights
@@ -89,7 +96,7 @@ def paint_full_width(canvas: SvgCanvas, row: Row, layout: Layout) -> None:
         canvas.add("bars", line(left, row.y, right, row.y, "d-rule"))
         _paint_badge(canvas, (left + right) / 2, row.y, format_world_event(item), css_class, right - left)
         return
-    canvas.add("bars", rectangle(left, row.y - 11, right - left, 22, "d-band", 4))
+    canvas.add("bars", rectangle(left, row.y - BAND_HEIGHT / 2, right - left, BAND_HEIGHT, "d-band", 4))
     if isinstance(item, Fold):
         _caption(canvas, (left + right) / 2, row.y, format_fold(item), right - left)
         _loop_back(canvas, item, left, row.y, layout)
@@ -98,7 +105,7 @@ def paint_full_width(canvas: SvgCanvas, row: Row, layout: Layout) -> None:
 
 
 def _caption(canvas: SvgCanvas, x: float, y: float, label: str, room: float, css_class: str = "d-wide") -> None:
-    shown = fit(label, room - 16, 11.0, _font_face(css_class))
+    shown = fit(label, room - 2 * CAPTION_PADDING, SIZE, _font_face(css_class))
     canvas.add("labels", text(x, y + 4, shown, css_class), label if shown != label else "")
 
 
@@ -108,7 +115,8 @@ def _font_face(css_class: str) -> Face:
 
 
 def _paint_badge(canvas: SvgCanvas, x: float, y: float, label: str, css_class: str, room: float) -> None:
-    half = text_width(fit(label, room - 16, 11.0, _font_face(css_class)), 11.0, _font_face(css_class)) / 2 + 8
+    face = _font_face(css_class)
+    half = text_width(fit(label, room - 2 * CAPTION_PADDING, SIZE, face), SIZE, face) / 2 + CAPTION_PADDING
     canvas.add("bars", rectangle(x - half, y - 10, 2 * half, 20, "d-plate", 10))
     _caption(canvas, x, y, label, room, css_class)
 
@@ -127,10 +135,10 @@ def _loop_back(canvas: SvgCanvas, fold: Fold, left: float, y: float, layout: Lay
     if top is None:
         return
     x = left + 10
-    canvas.add(
-        "bars", path(f"M{number(x)} {number(y - 11)}V{number(top + 6)}q0 -6 6 -6h5", "d-brace"), format_fold(fold)
-    )
-    canvas.add("bars", path(f"M{number(x + 17)} {number(top)}l-7 -3.6v7.2z", "d-run"))
+    up_and_right = f"M{number(x)} {number(y - BAND_HEIGHT / 2)}V{number(top + 6)}q0 -6 6 -6h5"
+    arrowhead = f"M{number(x + 17)} {number(top)}l-7 -3.6v7.2z"
+    canvas.add("bars", path(up_and_right, "d-brace"), format_fold(fold))
+    canvas.add("bars", path(arrowhead, "d-run"))
 
 
 def paint_walls(canvas: SvgCanvas, walls: Sequence[Wall]) -> None:
@@ -143,20 +151,20 @@ def paint_walls(canvas: SvgCanvas, walls: Sequence[Wall]) -> None:
 
 
 def _hatching(left: float, top: float, bottom: float) -> str:
-    strokes, y = [], top - WALL + 9
+    """Return diagonal strokes, cut off at the wall's ends. The first starts above it, in order to fill the corner."""
+    strokes, y = [], top - WALL + HATCH_INTERVAL
     while y < bottom:
         start, end = max(y, top), min(y + WALL, bottom)
         strokes.append(f"M{number(left + start - y)} {number(start)}l{number(end - start)} {number(end - start)}")
-        y += 9
+        y += HATCH_INTERVAL
     return "".join(strokes)
 
 
 def paint_calls(canvas: SvgCanvas, calls: Sequence[Call], layout: Layout) -> None:
     """Paint each client operation as a bar from invocation to completion, hollow if its outcome is unknown."""
     for call in calls:
-        x = layout.lanes[call.lane] - 4.5 - 11 * call.column
+        x = layout.lanes[call.lane] - CALL_WIDTH / 2 - CALL_PITCH * call.column
         css_class = "d-bar" if call.outcome in ("ok", "fail") else "d-bar d-hollow"
         tooltip = OUTCOME[call.outcome] + (f": {call.detail}" if call.detail else "")
-        canvas.add(
-            "bars", rectangle(x, call.top - 5, 9, max(9.0, call.bottom - call.top + 10), css_class, 4.5), tooltip
-        )
+        height = max(CALL_WIDTH, call.bottom - call.top + 10)
+        canvas.add("bars", rectangle(x, call.top - 5, CALL_WIDTH, height, css_class, CALL_WIDTH / 2), tooltip)

@@ -1,7 +1,5 @@
 """The foreground of a space-time diagram: step markers, message arrows and their labels."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

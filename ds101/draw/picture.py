@@ -1,7 +1,5 @@
 """A picture in two forms: SVG for a notebook, and lines of text for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

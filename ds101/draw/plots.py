@@ -11,11 +11,9 @@ near  3 values: median 2.5 ms, maximum 3 ms
 far   2 values: median 160 ms, maximum 160 ms
 """
 
-from __future__ import annotations
-
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from itertools import pairwise
 from math import ceil, floor, log10
@@ -45,14 +43,9 @@ MARKERS = ("M-4 0a4 4 0 1 0 8 0a4 4 0 1 0-8 0", "M-4-4h8v8h-8z", "M0-5l5 9h-10z"
 _width = ContextVar("width", default=WIDTH)
 
 
-@contextmanager
-def narrow_charts() -> Iterator[None]:
+def narrow_charts() -> AbstractContextManager[object]:
     """Draw the charts in this block for a card, which would shrink a wide chart until its labels were unreadable."""
-    token = _width.set(NARROW_WIDTH)
-    try:
-        yield
-    finally:
-        _width.reset(token)
+    return _width.set(NARROW_WIDTH)
 
 
 def is_narrow() -> bool:

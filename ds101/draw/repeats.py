@@ -5,8 +5,6 @@ together with everything that it caused. Rounds are defined causally, so the ord
 matter. A fold replaces rounds that differ only in their times.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass, field
 from operator import attrgetter

@@ -5,8 +5,6 @@
 ('n1   adds 3', 4, 'adds 3')
 """
 
-from __future__ import annotations
-
 SUMMARY = "summary"  # The kind of a row that stands for omitted or repeated steps.
 PREFORMATTED = "preformatted"  # The kind of a row whose text includes its own label, and is shown as it is.
 

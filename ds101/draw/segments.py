@@ -9,8 +9,6 @@ sent     |00 00 00 02: h  i|
 arrives  |00 00 00|02  h  i|
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from html import escape

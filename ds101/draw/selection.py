@@ -4,8 +4,6 @@ There are three stages. A window selects the first or last messages, or a time r
 If there are still too many items, the beginning and the end are kept, and a `Gap` counts what is missing in between.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
@@ -134,7 +132,7 @@ def bounded(items: Sequence[Item], at_most: int) -> list[Item]:
 
 
 def _messages(steps: Sequence[Step]) -> int:
-    return sum([len(step.departures) for step in steps])  # noqa: C419 (a list is faster than a generator)
+    return sum([len(step.departures) for step in steps])
 
 
 def _left_out(steps: list[Step], where: str) -> Gap:

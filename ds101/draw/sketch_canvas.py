@@ -3,8 +3,6 @@
 Styles are inline, because the feedback page's sanitizer accepts no stylesheet but that of the other diagrams.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

@@ -1,7 +1,5 @@
 """The sketch of an exchange of messages. Each label has a row to itself, so labels are wide and cannot overlap."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The things that a sketch can show of a run: messages, timers, faults, exceptions and clients' calls."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
@@ -239,7 +237,7 @@ def moment_for(event_id: str, trace: Events, moments: dict[str, Moment]) -> Mome
     """Return the moment that stands for an event, such as the delivery or the loss that followed a send."""
     if event_id in moments or not event_id:
         return moments.get(event_id)
-    for event in trace.events:
+    for event in sorted(trace.events, key=lambda event: event.kind == "drop"):  # A copy may arrive after a loss.
         if event.cause == event_id and event.kind in ("deliver", "drop"):
             return moments.get(event.id)
         if event.id == event_id and event.kind == "ok":

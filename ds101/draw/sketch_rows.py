@@ -1,7 +1,5 @@
 """The grouping of a sketch's moments into rows, and the space that those take."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from ds101.draw.sketch_moments import Moment

@@ -4,8 +4,6 @@ This module runs the whole pipeline from a trace to SVG: build the steps, select
 labels, and paint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The intervals in a diagram: crashes, pauses, partitions, and calls that are waiting for a reply."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 

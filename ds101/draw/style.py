@@ -4,8 +4,6 @@ Class names are prefixed and diagrams contain no IDs, so any number of them can 
 standalone SVG file follows the system's color scheme. In JupyterLab, a diagram follows the notebook's theme.
 """
 
-from __future__ import annotations
-
 import re
 
 ROOT = "ds101-diagram"

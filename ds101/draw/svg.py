@@ -1,7 +1,5 @@
 """A small SVG writer that arranges shapes in layers, escapes all text and rounds all numbers."""
 
-from __future__ import annotations
-
 from html import escape
 
 from ds101.draw.style import LARGE_LABELS, ROOT

@@ -4,8 +4,6 @@
 ['Move(…)', 'Move']
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, Literal

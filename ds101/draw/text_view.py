@@ -3,8 +3,6 @@
 The view numbers its lines. Reports use the same lines with the numbers of the steps instead (`failure_summary.py`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby

@@ -10,8 +10,6 @@ events is preserved, and the axis shows their times. Pass `to_scale=True` for a 
 A lane has several rows only if its bars overlap in time. A label that has no room is raised and joined to its bar.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """A mapping from seconds to pixels that keeps closely spaced events distinguishable."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate, pairwise
 from typing import Protocol

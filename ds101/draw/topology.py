@@ -8,8 +8,6 @@
 n1 → n2   Ping ×1
 """
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Sequence

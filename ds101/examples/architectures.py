@@ -4,8 +4,6 @@
 20
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import chain
@@ -157,12 +155,12 @@ def photo_requests(count: int, seed: int) -> list[Call]:
     return [Call("edge", GetPhoto(f"photo {number}")) for number in numbers]
 
 
-def orders_packed(trace: Trace) -> int:
+def orders_packed(trace: "Trace") -> int:
     """Count the orders that were packed completely."""
     return len(trace.filter(types=[Packed], kinds=["fire"]))
 
 
-def backlog(trace: Trace) -> dict[float, int]:
+def backlog(trace: "Trace") -> dict[float, int]:
     """Return the number of orders in the queue at the end of each tenth of a second."""
     waiting, lengths = 0, {0.0: 0}
     for event in trace.filter(nodes=["queue"], types=[Order, Here]):
@@ -192,7 +190,7 @@ def backlog_during_sale(max_packers: int) -> dict[float, int]:
     return lengths
 
 
-def spread(world: World) -> dict[int, int]:
+def spread(world: "World") -> dict[int, int]:
     """Run gossip until every running node is informed, and return how many are informed after each round.
 
     The nodes must have an attribute `informed` and send once every `ROUND_SECONDS`. The run ends after `MAX_ROUNDS`

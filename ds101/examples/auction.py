@@ -13,8 +13,6 @@ Accepted(euros=500, name='ada')
 No house ever names the wrong winner, but one crash or lost message can keep a house from naming a winner at all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ds101.draw.picture import Picture

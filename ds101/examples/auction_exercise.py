@@ -1,7 +1,5 @@
 """The check of the auction house that the reader repairs in chapter 12."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -11,8 +9,8 @@ from ds101.event import Event
 from ds101.examples.auction import Accepted, Bid, Close, Highest, Rejected
 from ds101.examples.exercise import Outcome, last_delivery, outcome_of, simulate
 from ds101.explorer.api import explore
+from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
-from ds101.explorer.view import View
 from ds101.history import Call
 from ds101.model.node import Node
 from ds101.simulation import Simulation

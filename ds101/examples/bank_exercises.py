@@ -1,7 +1,5 @@
 """The checks of chapter 04's exercises: an idempotent request, deduplication across a crash, and load shedding."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -82,7 +80,7 @@ def transfers_once(bank: type[Node], transfer: Callable[..., Message], moved: Ca
         moved: The chapter's reply, which has the bank's total.
     """
 
-    def phone() -> Generator[Call, Any, None]:
+    def phone() -> Generator[Call, Any]:
         for number, euros, _ in TRANSFERS:
             call = Call("bank", transfer(number, euros), timeout=LONG_TIMEOUT)
             if not ((yield call) or (yield call)):

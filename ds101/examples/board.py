@@ -11,8 +11,6 @@ Every `OnePrimary` node forwards its requests to the leader, which is also known
 The cost is availability: if a node cannot reach the leader, its clients receive no reply.
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 

@@ -5,8 +5,6 @@ Logs
   n1 (leader): [A1, term 1]
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

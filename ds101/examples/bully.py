@@ -12,8 +12,6 @@
 The algorithm relies on timeouts. If a message can take longer than a timeout, two nodes can be leaders at once.
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

@@ -7,8 +7,6 @@
 [{'value': 'B2'}]
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -20,7 +18,7 @@ from ds101.event import Event
 from ds101.examples.box_rows import BLUE, GREEN, ORANGE, PURPLE, RED, Box, Panel, Row, box_rows
 from ds101.examples.exercise import Outcome, first_unsolved, simulate
 from ds101.explorer.api import explore
-from ds101.explorer.view import View
+from ds101.explorer.invariants.view import View
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation

@@ -10,8 +10,6 @@ The lists converge even if messages are reordered or duplicated. Such a grow-onl
 data type, or CRDT (Shapiro, Preguiça, Baquero and Zawirski 2011).
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

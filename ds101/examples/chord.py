@@ -1,10 +1,8 @@
-"""The messages, the finger tables and the measurements of the experiment on Chord's lookup in chapter 13.
+"""The messages, the finger tables and the measurements for Chord's lookup, which older copies of chapter 13 import.
 
 >>> distance(10, 15), distance(HASH_RANGE - 1, 2)
 (5, 3)
 """
-
-from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Sequence

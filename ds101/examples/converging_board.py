@@ -4,8 +4,6 @@ The check only acts as a client, so any messages and attributes will do. It simu
 correct board may count its retries, and then has infinitely many states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

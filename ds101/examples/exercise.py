@@ -12,8 +12,6 @@ happened in the words of the chapter's story, and `about=` names the event or ca
 'A fig costs 20 cents.'
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from traceback import walk_tb
@@ -93,7 +91,7 @@ def _verdict(check: Callable[[Simulation], CheckResult], world: Simulation) -> C
     """Run a check. A call that fails, for example with a timeout, is a verdict on the answer too."""
     try:
         return check(world)
-    except (NodeError, HandlerStuck):  # The watchdog's exception may be hiding an interrupt.
+    except NodeError, HandlerStuck:  # The watchdog's exception may be hiding an interrupt.
         raise
     except Ds101Error as error:
         return broken(str(error))

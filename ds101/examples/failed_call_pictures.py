@@ -1,7 +1,5 @@
 """Pictures of the causes of a timeout and of a retry storm."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -6,8 +6,6 @@ Every experiment is a seeded simulation, so its result is the same on any machin
 8
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -220,7 +218,7 @@ def rush_hour(policy: RetryPolicy, phones: int = 50) -> list[float]:
     """
     random = Random(1)
 
-    def phone(_: int) -> Generator[Call, Any, None]:
+    def phone(_: int) -> Generator[Call, Any]:
         for failures in count():
             delay = policy(failures, random) if failures else 0
             if (yield Call("n1", Request(), timeout=CALL_TIMEOUT, after=delay)) is not None:

@@ -1,7 +1,5 @@
 """Measurements and pictures for chapter 01: what a remote call costs, and how failures look to the other nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import groupby
 from timeit import timeit

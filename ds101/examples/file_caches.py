@@ -1,7 +1,5 @@
 """The messages and the scenario of the experiment on cached files in chapter 09. The file contains one price."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.event import Event

@@ -5,8 +5,6 @@
 'B2 or C3'
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from ds101.checks import CheckResult

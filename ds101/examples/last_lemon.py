@@ -1,7 +1,5 @@
 """The sale of the last lemon in chapter 01: its messages, a run with two leaders, and the check of a repair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from itertools import chain, combinations_with_replacement, permutations, product
@@ -10,8 +8,8 @@ from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.event import Event, base_name
 from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
+from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Exploration, Violation
-from ds101.explorer.view import View
 from ds101.history import Call, History
 from ds101.model.messages import Message
 from ds101.model.node import Node

@@ -1,14 +1,12 @@
 """The check of the stock server that the reader repairs in chapter 05. It has two tickets and three buyers."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import base_name
 from ds101.examples.exercise import Outcome, outcome_of, simulate
 from ds101.explorer import explore
-from ds101.explorer.view import View
+from ds101.explorer.invariants.view import View
 from ds101.history import Call
 from ds101.model.messages import Message
 from ds101.model.node import Node

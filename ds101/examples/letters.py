@@ -1,7 +1,5 @@
 """The check of chapter 03's exercise, in which Bob puts Ada's letters in order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
@@ -9,8 +7,8 @@ from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
 from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
+from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
-from ds101.explorer.view import View
 from ds101.model.messages import Message
 from ds101.model.node import Node
 from ds101.simulation import Simulation

@@ -1,7 +1,5 @@
 """The check of the bank that the reader teaches to verify tags in chapter 10."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -11,8 +11,6 @@
 A random delay takes the place of the proof-of-work puzzle that a real miner has to solve.
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

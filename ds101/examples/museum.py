@@ -4,8 +4,6 @@
 ['Add', 'Total', 'Add', 'Total']
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation

@@ -1,7 +1,5 @@
 """Experiments for chapter 03 on message loss, bandwidth and tail latency."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from math import ceil

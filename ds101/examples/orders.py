@@ -10,8 +10,6 @@ The packer had requested an order before it crashed, so one of the three is lost
 memory, and are lost if the queue crashes.
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

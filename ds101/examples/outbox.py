@@ -9,8 +9,6 @@
 0
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation

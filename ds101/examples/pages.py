@@ -6,8 +6,6 @@
 Shown(parts=3)
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

@@ -4,8 +4,6 @@ The store has three nodes and answers the `Read` and `Write` requests of `board.
 attribute `gate`. The leader is n1, and it replies only when a majority of the nodes have the gate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The check of chapter 06's exercise, in which check-in desks merge their lists of passengers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 
@@ -9,8 +7,8 @@ from ds101.checks.result import CheckResult, broken, holds
 from ds101.examples.check_in import PASSENGERS_PER_DESK, Names
 from ds101.examples.exercise import Outcome, first_unsolved, last_delivery, outcome_of, simulate
 from ds101.explorer import explore
+from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
-from ds101.explorer.view import View
 from ds101.model.node import Node
 from ds101.simulation import Simulation
 from ds101.trace import Trace

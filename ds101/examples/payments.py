@@ -5,8 +5,6 @@
 ['gateway', 'fraud check', 'ledger', 'receipts']
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The check of the node that answers pings in chapter 00."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds

@@ -7,8 +7,6 @@ Printing is emulated with timers, so a simulation of sixteen printers needs only
 (501, 201)
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace

@@ -8,8 +8,6 @@ A placement rule is a function that receives a key and a sequence of servers, an
 75.0
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -133,12 +131,12 @@ def busiest_share(rule: Rule, requests: Sequence[Any], servers: int) -> float:
     return 100 * max(photos_per_server(rule, names, requests).values()) / len(requests)
 
 
-def stored_photos(world: World) -> dict[str, set[int]]:
+def stored_photos(world: "World") -> dict[str, set[int]]:
     """Return the `photos` attribute of every node."""
     return {node: set(world.state(node)["photos"]) for node in world.nodes}
 
 
-def rebalance(world: World, servers: Sequence[str]) -> dict[str, int]:
+def rebalance(world: "World", servers: Sequence[str]) -> dict[str, int]:
     """Announce a new list of servers to all nodes, and wait until every photo has arrived.
 
     Args:

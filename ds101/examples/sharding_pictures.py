@@ -1,7 +1,5 @@
 """Pictures of placement rules: which server owns which key, and the ring of consistent hashing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from math import cos, sin, tau

@@ -8,8 +8,6 @@ Price(item='lemon', cents=40)
 `Shopper` cycles through the items, and only ever contacts n1.
 """
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 

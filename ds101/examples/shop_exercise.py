@@ -1,7 +1,5 @@
 """The check of the shop that the reader completes in chapter 01."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds

@@ -1,7 +1,5 @@
 """The replicas of a ticket's price in chapter 05, and the check that the reader's replicas agree on one order."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
@@ -12,8 +10,8 @@ from ds101.errors import Timeout
 from ds101.event import Event
 from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
+from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
-from ds101.explorer.view import View
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
 from ds101.simulation import Simulation

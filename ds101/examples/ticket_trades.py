@@ -11,8 +11,6 @@ The timestamps are computed afterward from the trace's happens-before relation. 
 30
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import product
 from math import atan2, degrees

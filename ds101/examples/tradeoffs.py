@@ -6,8 +6,6 @@
 820
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ds101.draw import Bar, timeline

@@ -3,8 +3,6 @@
 The databases, the coordinator and the participants are in the chapter on transactions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

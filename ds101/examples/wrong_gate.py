@@ -1,7 +1,5 @@
 """The explanation of a wrong reply from a departure board, for the exercises of chapters 07 and 11."""
 
-from __future__ import annotations
-
 from math import inf
 
 from ds101.checks import CheckResult, Register, linearizable

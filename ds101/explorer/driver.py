@@ -1,7 +1,5 @@
 """One attempt at a search: breadth-first search, random walks and the liveness check, combined into a verdict."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import fields, replace
@@ -9,28 +7,28 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from ds101.errors import CrashKind, Mistake
-from ds101.explorer.budgets import Budgets
 from ds101.explorer.evidence import Evidence, evidence_of
 from ds101.explorer.growth import describe_growth
-from ds101.explorer.initial_states import initial_runs
-from ds101.explorer.lasting_faults import describe_lasting_faults
-from ds101.explorer.late_messages import Late, late_along
+from ds101.explorer.invariants.predicates import MemoizedPredicate, PredicateFunction
+from ds101.explorer.invariants.view import StateReader
 from ds101.explorer.limits import Limits, state_limit_reason
-from ds101.explorer.liveness import Lasso, Liveness
+from ds101.explorer.liveness.fair_runs import Lasso, Liveness
+from ds101.explorer.liveness.lasting_faults import describe_lasting_faults
 from ds101.explorer.message_table import bits_of
-from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
 from ds101.explorer.random_walk import NamedStep, Walk, find_move, follow_steps, run_random_walks
-from ds101.explorer.resending import ENDLESS, STATES_BEFORE_BOUND, PathFinder, ResendMonitor
 from ds101.explorer.result import Exploration, LivenessKind, Violation, Witness
 from ds101.explorer.saturation import SaturatedLiveness
 from ds101.explorer.schedule import LOOP, PathStep, final_state, format_schedule, token
 from ds101.explorer.search import Failure, Predicates, Search
 from ds101.explorer.search_config import SearchConfig, copies_in
-from ds101.explorer.space import State, StateFeatures
+from ds101.explorer.spaces.budgets import Budgets
+from ds101.explorer.spaces.initial_states import initial_runs
+from ds101.explorer.spaces.late_messages import Late, late_along
+from ds101.explorer.spaces.resending import ENDLESS, STATES_BEFORE_BOUND, PathFinder, ResendMonitor
+from ds101.explorer.spaces.space import State, StateFeatures
 from ds101.explorer.symmetry import Symmetry, group_of
 from ds101.explorer.symmetry_check import HandlerCheck
 from ds101.explorer.trace_builder import describe_loop
-from ds101.explorer.view import StateReader
 from ds101.text import counted, join_names
 from ds101.verdict import Verdict
 
@@ -92,7 +90,7 @@ class SearchDriver:
         group = group_of(members, self.space.nodes, self.config.classes)
         for client in self.space.clients:
             client.symmetric_nodes |= {self.space.nodes[position] for position in group}
-        if self.space.features.names:
+        if self.space.features.asymmetry:
             return None
         symmetry = Symmetry(self.space, group)
         HandlerCheck(symmetry).install()
@@ -223,8 +221,8 @@ class SearchDriver:
         space = self.space
         if self.config.network == "set" or space.features.max_copies or self.limits.depth is not None:
             return None
-        # A lab's score must not depend on a second search, and goals alone need no complete search.
-        if self.predicates.has_only_goals or not space.determinism.is_strict:
+        # Goals alone need no complete search.
+        if self.predicates.has_only_goals or not self.config.mode.bounds_resending:
             return None
         return ResendMonitor(space, self.limits.states)
 
@@ -350,7 +348,7 @@ class SearchDriver:
         self, predicate: MemoizedPredicate, initial: State, path: Sequence[State], expected: bool
     ) -> None:
         """Restart the search unless a predicate has this result with the messages that a run really sends."""
-        if self.space.features.sent and not self.config.is_narrow:
+        if self.space.features.sent and self.config.mode.counts_copies:
             copies = copies_in(self.space, self._steps_along(initial, path, None))
             predicate.check_copies([initial, *path][-1], copies, expected)
 
@@ -419,7 +417,7 @@ class SearchDriver:
     def _probe_copies(self) -> None:
         """Restart the search if a predicate depends on copies of messages that the states do not count."""
         space = self.space
-        if self.config.is_narrow or not space.features.sent:
+        if not (self.config.mode.counts_copies and space.features.sent):
             return
         resent = {space.envelope_of_bit(bit) for bit in bits_of(space.activity.resent)}
         if self.symmetry is not None:  # The search has seen each message repeated under only some of its names.
@@ -456,20 +454,21 @@ class SearchDriver:
         extent = self._liveness_extent
         growth = extent.growth if extent else self._growth(self.search.level, self.search.path_to)
         advice = self._counting_advice().rstrip(".") if self.search.stopped else ""
-        return ". ".join(filter(None, (self.search.stopped, advice, growth)))
+        asymmetry = self.space.features.asymmetry.rstrip(".") if self.search.stopped else ""
+        return ". ".join(filter(None, (self.search.stopped, advice, asymmetry, growth)))
 
     def _growth(self, frontier: Sequence[State], path_to: PathFinder) -> str:
         """Return a sentence about what keeps growing, if a limit other than the depth has stopped the search."""
         search = self.search
         is_at_depth_limit = self.limits.depth is not None and search.depth >= self.limits.depth
-        if search.stopped in ("", ENDLESS) or is_at_depth_limit or not self.space.determinism.is_strict:
+        if search.stopped in ("", ENDLESS) or is_at_depth_limit or not self.config.mode.addresses_author:
             return ""
         return describe_growth(self.space, frontier, path_to, self.predicates.has_liveness)
 
     def _why_nothing_was_tested(self, evidence: Evidence) -> str:
         """Return the reason that the absence of a counterexample proves nothing, or an empty string."""
         if self.search.has_found_all:
-            return ""  # The witnesses of the goals are the evidence.
+            return self._why_unexercised()  # Otherwise, the witnesses of the goals are the evidence.
         if self._true_at_start:
             return (
                 f'"{self._true_at_start}" is already true in the initial state, so eventually= has nothing to check. '
@@ -479,11 +478,17 @@ class SearchDriver:
             return "every state was pruned, so the search took no step"
         if self.space.features.history and not evidence.called:
             return "a property reads view.history, but no client made a call. Pass clients="
-        if reason := evidence.why_insufficient():
-            return reason
-        for invariant in self.predicates.invariants:
-            if not invariant.was_exercised:
-                return f'the invariant "{invariant.title}" had nothing to check in any state'
+        for name in filter(self.reader.audit.has_asked_for, evidence.unaddressed):
+            return f"view.sent cannot show a {name} whose receiver is not part of the search. Add it to clients="
+        return evidence.why_insufficient() or self._why_unexercised()
+
+    def _why_unexercised(self) -> str:
+        """Return a reason if some property's check was true only because it had nothing to verify."""
+        invariants = [("invariant", invariant) for invariant in self.predicates.invariants]
+        others = [*self.predicates.goals, *(predicate for _, predicate in self.liveness)]
+        for kind, predicate in (*invariants, *(("property", other) for other in others)):
+            if not predicate.was_exercised:
+                return f'the {kind} "{predicate.title}" had nothing to check in any state'
         return ""
 
 

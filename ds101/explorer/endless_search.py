@@ -13,15 +13,13 @@ Unless the first two settle the question, the plain search continues with its fu
 hides a violation that the plain search would have found.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 
 from ds101.errors import Mistake
-from ds101.explorer import resending
 from ds101.explorer.driver import LIVENESS, SearchDriver
 from ds101.explorer.result import Exploration
+from ds101.explorer.spaces import resending
 from ds101.text import join_names
 from ds101.verdict import Verdict
 

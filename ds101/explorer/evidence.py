@@ -1,13 +1,11 @@
 """The evidence behind a search's verdict: what the search exercised, and what it left out."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ds101.explorer.activity import Action
 from ds101.explorer.schedule import PathStep
-from ds101.explorer.space import Space
+from ds101.explorer.spaces.activity import Action
+from ds101.explorer.spaces.space import Space
 from ds101.model.node import handlers_of
 from ds101.text import join_names
 
@@ -40,6 +38,10 @@ class Evidence:
             end. A search that holds has also shown that further copies violate nothing.
         one_way: The types of request that received no reply, and that the model uses as one-way commands.
         counted: The types of message whose copies the search counted, because a property depends on their number.
+        stopped_clients: The generators that a timeout ended, each with the first exception that it raised.
+        unaddressed: The types of message that a node sent to a client that is not part of the search.
+        asymmetry: The reason that the search did not use `symmetry=`, which makes it slower but no less complete.
+        unprobed_runs: The number of handler runs that were not repeated with other hashes and orders of their dicts.
     """
 
     limiting_budgets: Mapping[str, int] = field(default_factory=dict)
@@ -53,6 +55,10 @@ class Evidence:
     max_copies: int | None = None
     one_way: tuple[str, ...] = ()
     counted: tuple[str, ...] = ()
+    stopped_clients: Mapping[str, str] = field(default_factory=dict)
+    unaddressed: tuple[str, ...] = ()
+    asymmetry: str = ""
+    unprobed_runs: int = 0
 
     def __str__(self) -> str:
         clauses = []
@@ -69,6 +75,11 @@ class Evidence:
             clauses.append(f"no {join_names(self.one_way, 'or')} request completed")
         if self.missing_faults:
             clauses.append(f"no {self._missing_fault_names()} occurred")
+        clauses += [f"a timeout stopped {name} with {error}" for name, error in self.stopped_clients.items()]
+        if self.unaddressed:
+            clauses.append(f"{join_names(self.unaddressed)} went to a client that is not in clients=")
+        if self.asymmetry:
+            clauses.append(f"symmetry was not used. {self.asymmetry.rstrip('.')}")
         return "; ".join(clauses)
 
     def why_insufficient(self) -> str:
@@ -133,6 +144,10 @@ def evidence_of(space: Space, is_complete: bool) -> Evidence:
         max_copies=space.features.max_copies,
         one_way=one_way,
         counted=tuple(sorted(space.features.counted)),
+        stopped_clients={client.name: client.quit_with for client in space.clients if client.quit_with},
+        unaddressed=tuple(sorted(space.messages.unaddressed)),
+        asymmetry=space.features.asymmetry,
+        unprobed_runs=space.determinism.unprobed_runs,
     )
 
 

@@ -4,16 +4,14 @@ Each part, such as one attribute of one node, gets a size. A part keeps growing 
 another along a run to one of the deepest states, and still does so near the end of that run.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 import msgspec
 
-from ds101.explorer.resending import PathFinder, evenly_spaced
-from ds101.explorer.space import Space, State
+from ds101.explorer.spaces.resending import PathFinder, evenly_spaced
+from ds101.explorer.spaces.space import Space, State
 from ds101.introspection.state import contents_of
 from ds101.text import join_names
 

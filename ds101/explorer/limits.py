@@ -1,7 +1,5 @@
 """Limits on states, depth, time and memory. A search that reaches one is inconclusive instead of failing."""
 
-from __future__ import annotations
-
 import ctypes
 import sys
 from collections.abc import Mapping, Sized

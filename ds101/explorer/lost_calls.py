@@ -4,12 +4,10 @@ Without that, the first lost call would end a client's part in a run, and hide w
 A timeout of a client's last call reveals nothing, so the rule leaves it out.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
-from ds101.explorer.budgets import Budgets
 from ds101.explorer.search_config import SearchConfig
+from ds101.explorer.spaces.budgets import Budgets
 
 MIN_TIMEOUTS_PER_GENERATOR = 2
 

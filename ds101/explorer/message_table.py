@@ -1,7 +1,5 @@
 """An id for each distinct message in a search, so that a set of messages can be stored as a bit mask."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
@@ -25,6 +23,7 @@ class MessageTable:
         self.positions = dict(positions)  # The position of each node and client, by name.
         self.envelopes: list[Envelope] = []
         self.receivers: list[int] = []
+        self.unaddressed: set[str] = set()  # The types of the messages whose receiver is not part of the search.
         self._numbers: dict[Envelope, int] = {}
 
     def post(self, src: str, message: OutgoingMessage) -> int | None:
@@ -37,6 +36,7 @@ class MessageTable:
         if number is None:
             receiver = self.positions.get(base_name(envelope.dst))
             if receiver is None:
+                self.unaddressed.add(envelope.type)
                 return None
             number = self._numbers[envelope] = len(self.envelopes)
             self.envelopes.append(envelope)

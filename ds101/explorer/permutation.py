@@ -1,8 +1,5 @@
 """Renaming of the nodes in a state, including the names inside local states, messages and inboxes."""
 
-from __future__ import annotations
-
-import warnings
 from collections.abc import Mapping
 from functools import cache
 from typing import NoReturn
@@ -10,23 +7,20 @@ from typing import NoReturn
 import msgspec
 
 from ds101.canonical.form import CanonicalValue, renamed
-from ds101.explorer.clients import ClientOperation
-from ds101.explorer.components import WIDTH
+from ds101.explorer.handlers.timer_order import PendingTimer
 from ds101.explorer.message_table import Envelope, bits_of
 from ds101.explorer.probes.determinism import RestartSearch
-from ds101.explorer.space import Space, State
-from ds101.explorer.timer_order import PendingTimer
-from ds101.explorer.transitions import Event, Local
+from ds101.explorer.spaces.clients import ClientOperation
+from ds101.explorer.spaces.components import WIDTH
+from ds101.explorer.spaces.space import Space, State
+from ds101.explorer.spaces.transitions import Event, Local
 from ds101.model.messages import body_of, decode_body
-from ds101.output.capture import diverted_to
 from ds101.world.effects import TimerKey, encode_json
 
 
 def restart_without_symmetry(problem: str) -> NoReturn:
-    """Warn that the reduction would be unsound, and start the search again without it."""
-    with diverted_to(None):
-        warnings.warn(f"{problem} The search continues without symmetry.", stacklevel=1)
-    raise RestartSearch("names")
+    """Start the search again without the reduction, which would be unsound. The evidence states the problem."""
+    raise RestartSearch("asymmetry", problem)
 
 
 class Permutation:

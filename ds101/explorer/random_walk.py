@@ -2,9 +2,8 @@
 
 The shortest counterexample cannot be longer than one found on a walk, so the walk bounds the depth of the search. To
 tighten the bound, the walk is first shrunk by removing unnecessary steps, along with any that then become impossible.
+The search follows in any case, so giving up on a walk or on shrinking it cannot hide a violation.
 """
-
-from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
@@ -14,8 +13,8 @@ from random import Random
 from ds101.explorer.limits import Limits
 from ds101.explorer.schedule import token
 from ds101.explorer.search import Failure, Predicates, is_pruned, violated_invariant
-from ds101.explorer.space import Space, State
-from ds101.explorer.steps import Step
+from ds101.explorer.spaces.space import Space, State
+from ds101.explorer.spaces.steps import Step
 from ds101.shrink import shrink_sequence
 
 MAX_WALKS = 150

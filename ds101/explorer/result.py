@@ -1,7 +1,5 @@
 """The results of a search, which can be displayed, stored, or used as the start of another search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from html import escape
@@ -13,7 +11,7 @@ from ds101.draw import picture_of, steps_of
 from ds101.draw.row import SUMMARY
 from ds101.errors import Crash, Inconclusive, Mistake
 from ds101.explorer.evidence import Evidence
-from ds101.explorer.view import View
+from ds101.explorer.invariants.view import View
 from ds101.model.node import Node
 from ds101.text import counted
 from ds101.trace import Trace
@@ -78,7 +76,7 @@ class Witness:
             "trace": self.trace,
         }
 
-    def debug(self) -> Debugger:
+    def debug(self) -> "Debugger":
         """Repeat the run, and return a debugger that steps through it. Display it in a notebook, or `save` it.
 
         Raises:
@@ -121,7 +119,8 @@ class ReplayedRun(Witness):
             verdict = Verdict.INCONCLUSIVE
             statement = "The schedule was replayed, but no property was checked."
             headline = "To check the final state, pass this result's `view` to your invariant."
-        return TitledResult(verdict, headline, **(self._report_fields() | {"sentence": statement}))
+        fields: dict[str, Any] = self._report_fields() | {"sentence": statement}
+        return TitledResult(verdict, headline, **fields)
 
 
 @dataclass(frozen=True, repr=False)
@@ -231,7 +230,7 @@ class Exploration:
     def __ds101_failure__(self) -> str:
         return str(self) if self.verdict is Verdict.BROKEN else ""
 
-    def debug(self) -> Debugger:
+    def debug(self) -> "Debugger":
         """Return a debugger that steps through the counterexample. Display it in a notebook, or `save` it.
 
         Raises:

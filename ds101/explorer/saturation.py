@@ -18,20 +18,18 @@ A property cannot see the queues, so one that holds here holds for any number of
 a copy that was never sent, so it is only a reason to search further.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from itertools import chain
 
-from ds101.explorer.deliver_once_space import DeliverOnceSpace
-from ds101.explorer.fairness import MESSAGE_STEPS, Obligation, obligations_of
-from ds101.explorer.liveness import Lasso, Liveness
+from ds101.explorer.liveness.fair_runs import Lasso, Liveness
+from ds101.explorer.liveness.fairness import MESSAGE_STEPS, Obligation, obligations_of
 from ds101.explorer.message_table import Envelope
-from ds101.explorer.networks import Inbox, OrderedNetwork, Queues
-from ds101.explorer.space import State
-from ds101.explorer.steps import Step
+from ds101.explorer.spaces.deliver_once_space import DeliverOnceSpace
+from ds101.explorer.spaces.networks import Inbox, OrderedNetwork, Queues
+from ds101.explorer.spaces.space import State
+from ds101.explorer.spaces.steps import Step
 
 Queue = tuple[int, ...]
 

@@ -16,17 +16,15 @@ An example is `n1!ElectionTimeout n1>n3.RequestVote n3>n1.Vote n3.crash n3.resta
 A node's start appears only if it differs from the default, as in `n1.start=1`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 
 from ds101.errors import Mistake
-from ds101.explorer.late_messages import NONE_LATE, Late, late_after, late_along
 from ds101.explorer.message_table import Envelope
-from ds101.explorer.space import Space, State
-from ds101.explorer.steps import Step
-from ds101.explorer.transitions import Local
+from ds101.explorer.spaces.late_messages import NONE_LATE, Late, late_after, late_along
+from ds101.explorer.spaces.space import Space, State
+from ds101.explorer.spaces.steps import Step
+from ds101.explorer.spaces.transitions import Local
 from ds101.trace import base_name
 from ds101.world.effects import TimerKey
 

@@ -26,16 +26,14 @@ counterexample that it finds can wander through hundreds of irrelevant steps, an
 Both kinds of search need `seen`, so the saving would be modest anyway.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from ds101.explorer.invariants.predicates import MemoizedPredicate
 from ds101.explorer.limits import RUNS_PER_CHECK, STATES_PER_CHECK, Limits, state_limit_reason
-from ds101.explorer.predicates import MemoizedPredicate
-from ds101.explorer.resending import ENDLESS, ResendMonitor
-from ds101.explorer.space import Fields, Space, State
-from ds101.explorer.steps import Step
+from ds101.explorer.spaces.resending import ENDLESS, ResendMonitor
+from ds101.explorer.spaces.space import Fields, Space, State
+from ds101.explorer.spaces.steps import Step
 from ds101.explorer.symmetry import Symmetry
 from ds101.explorer.symmetry_check import state_checks
 from ds101.gc_pause import gc_paused

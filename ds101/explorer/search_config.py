@@ -1,51 +1,32 @@
 """The configuration that a search shares with its replays."""
 
-from __future__ import annotations
-
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
-from contextvars import ContextVar
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.explorer.budgets import UNLIMITED, Budgets
-from ds101.explorer.components import WIDTH
-from ds101.explorer.deliver_once_space import DeliverOnceSpace
-from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
 from ds101.explorer.evidence import record_start
-from ds101.explorer.fault_state import Environment
-from ds101.explorer.late_messages import Late, late_along
-from ds101.explorer.networks import check_network
-from ds101.explorer.resending import BoundedSpace
+from ds101.explorer.invariants.view import StateReader, View
 from ds101.explorer.result import Witness
 from ds101.explorer.saturation import SaturatedSpace
 from ds101.explorer.schedule import LOOP, PathStep, final_state, follow_schedule, format_schedule, has_crash
-from ds101.explorer.space import Space, State, StateFeatures
+from ds101.explorer.spaces.budgets import UNLIMITED, Budgets
+from ds101.explorer.spaces.components import WIDTH
+from ds101.explorer.spaces.deliver_once_space import DeliverOnceSpace
+from ds101.explorer.spaces.duplicating_network_space import DuplicatingNetworkSpace
+from ds101.explorer.spaces.fault_state import Environment
+from ds101.explorer.spaces.late_messages import Late, late_along
+from ds101.explorer.spaces.networks import check_network
+from ds101.explorer.spaces.resending import BoundedSpace
+from ds101.explorer.spaces.space import Space, State, StateFeatures
 from ds101.explorer.trace_builder import trace_of
-from ds101.explorer.view import StateReader, View
 from ds101.model.crashes import node_error
+from ds101.model.mode import current_mode
 from ds101.model.node import Node
 from ds101.replay_line import replay_line
 from ds101.trace import Trace
-
-_is_narrow = ContextVar("is_narrow", default=False)
-
-
-@contextmanager
-def narrow_model() -> Iterator[None]:
-    """Use the system model of the course's labs, which promise their students fewer behaviors than `explore` tries.
-
-    A crash discards the messages in flight to its node on every network, a call times out only if `timeouts=` says so,
-    and `view.sent` shows one copy of equal messages.
-    """
-    token = _is_narrow.set(True)
-    try:
-        yield
-    finally:
-        _is_narrow.reset(token)
 
 
 def copies_in(space: Space, run: Sequence[PathStep]) -> Counter[int]:
@@ -65,14 +46,14 @@ class _FinalView(View):
 
 
 class SearchConfig:
-    """The nodes, clients and network of a search."""
+    """The nodes, clients, network and mode of a search."""
 
     def __init__(self, classes: dict[str, type[Node]], clients: dict[str, Any], network: str) -> None:
         check_network(network)
         self.classes = classes
         self.clients = clients
         self.network = network
-        self.is_narrow = _is_narrow.get()
+        self.mode = current_mode()  # A later replay of a counterexample must use the mode that found it.
 
     def space(self, budgets: Budgets, features: StateFeatures, schedule: str = "") -> Space:
         """Build the state space.
@@ -80,6 +61,7 @@ class SearchConfig:
         `schedule` leads to the state from which the search starts. If it contains a crash, the space must model
         crashes even if the budgets allow none.
         """
+        features = features._replace(mode=self.mode)
         crashing = budgets.allows("crashes") or has_crash(schedule)
         if self.network == "set":
             return DuplicatingNetworkSpace(self.classes, self.clients, budgets, features, crashing)
@@ -99,11 +81,12 @@ class SearchConfig:
         """
         # Both spaces must agree on whether nodes can be down, because that affects the layout of the message bits.
         budgets = UNLIMITED if space.crashing else replace(UNLIMITED, crashes=0)
-        features = space.features._replace(idle=self.network != "set", late_replies=True, max_copies=None)
+        features = space.features._replace(idle=True, late_replies=True, max_copies=None)
         source = self.space(budgets, features._replace(default_timeouts=False))
         followed = follow_schedule(source, schedule)
         run = [(before, step, after) for before, step, after in followed if step != LOOP and not step.error]
         state = _adopt(space, source, final_state(source, run))
+        # What `source` could not explore does not matter, because the schedule is one run that really happened.
         record_start(space, source, run)
 
         failing = next((step for _, step, _ in followed if step.error), None)
@@ -118,7 +101,7 @@ class SearchConfig:
         """Replay a schedule and return a `Witness` with its trace and a complete view of its final state."""
         space, run = self._follow(schedule)
         uncounted = sum(step.kind == "loop" or (step.kind == "start" and not step.error) for _, step, _ in run)
-        view = _FinalView(space, run, partial(self._final_view, schedule), counts=not self.is_narrow)
+        view = _FinalView(space, run, partial(self._final_view, schedule), counts=self.mode.counts_copies)
         trace = trace_of(space, run)
         line = partial(self._replay_line, schedule)
         steps = len(run) - uncounted
@@ -152,9 +135,12 @@ class SearchConfig:
         )
 
     def _follow(self, schedule: str) -> tuple[Space, list[PathStep]]:
-        all_features = StateFeatures(sent=True, history=True, order=True, idle=self.network != "set", late_replies=True)
-        if not self.is_narrow:
-            all_features = all_features._replace(late_messages="late:" in schedule, clients_may_quit=True)
+        # A search leaves out a delivery that changes nothing, but the player of a puzzle can choose one.
+        all_features = StateFeatures(sent=True, history=True, order=True, idle=True, late_replies=True)
+        all_features = all_features._replace(
+            late_messages=self.mode.delivers_late_messages and "late:" in schedule,
+            clients_may_quit=self.mode.times_out_lost_calls,
+        )
         # Where a node can crash, the order of all its sends matters, and a handler that loops over a set is refused.
         budgets = UNLIMITED if has_crash(schedule) else replace(UNLIMITED, crashes=0)
         space = self.space(budgets, all_features, schedule)

@@ -5,22 +5,20 @@ steps that would be tedious to choose, such as the restart after a crash or the 
 is an immutable value, so undoing a move only means returning to an earlier one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from ds101.explorer.budgets import UNLIMITED, Budgets
-from ds101.explorer.fairness import MESSAGE_STEPS, Obligation, obligations_of, unsupported_steps
-from ds101.explorer.fault_state import Environment
-from ds101.explorer.late_messages import NONE_LATE, Late, late_along
-from ds101.explorer.predicates import MemoizedPredicate, PredicateFunction
+from ds101.explorer.invariants.predicates import MemoizedPredicate, PredicateFunction
+from ds101.explorer.invariants.view import StateReader
+from ds101.explorer.liveness.fairness import MESSAGE_STEPS, Obligation, obligations_of, unsupported_steps
 from ds101.explorer.schedule import LOOP, PathStep, final_state, follow_schedule, has_crash, token
 from ds101.explorer.search_config import SearchConfig
-from ds101.explorer.space import Space, State, StateFeatures
-from ds101.explorer.steps import Step
-from ds101.explorer.view import StateReader
+from ds101.explorer.spaces.budgets import UNLIMITED, Budgets
+from ds101.explorer.spaces.fault_state import Environment
+from ds101.explorer.spaces.late_messages import NONE_LATE, Late, late_along
+from ds101.explorer.spaces.space import Space, State, StateFeatures
+from ds101.explorer.spaces.steps import Step
 
 MAX_STEPS_PER_MOVE = 50  # Two nodes could otherwise exchange instant messages forever.
 BUDGET_OF_STEP = {

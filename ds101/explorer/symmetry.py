@@ -8,8 +8,6 @@ which `symmetry_check.py` verifies.
 Every permutation is a sequence of swaps of neighboring members, so only these few swaps need tables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import pairwise
@@ -17,7 +15,7 @@ from typing import Any
 
 from ds101.errors import Mistake
 from ds101.explorer.permutation import Permutation
-from ds101.explorer.space import Space, State
+from ds101.explorer.spaces.space import Space, State
 
 MAX_GROUP_SIZE = 7  # Seven nodes already have 5,040 permutations.
 MAX_CACHED_PLANS = 50_000

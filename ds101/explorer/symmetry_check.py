@@ -4,19 +4,17 @@ The search visits one state of each orbit. Whatever happens in that state is com
 of the orbit, but only once for each distinct part of a state that is involved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.explorer.components import ClientComponent
+from ds101.explorer.invariants.predicates import DecisionNode, MemoizedPredicate
+from ds101.explorer.invariants.view import Access
 from ds101.explorer.permutation import Permutation, restart_without_symmetry
-from ds101.explorer.predicates import DecisionNode, MemoizedPredicate
-from ds101.explorer.space import State
+from ds101.explorer.spaces.components import ClientComponent
+from ds101.explorer.spaces.space import State
+from ds101.explorer.spaces.transitions import Event, LocalTransition, TransitionTable
 from ds101.explorer.symmetry import Symmetry, closure
-from ds101.explorer.transitions import Event, LocalTransition, TransitionTable
-from ds101.explorer.view import Access
 
 HandlerRun = tuple[int, int, Event]  # The position of a node, the id of its local state, and an event.
 

@@ -1,7 +1,5 @@
 """Conversion of a path through the state space to a `Trace`, by running its handlers again and recording the events."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from itertools import dropwhile
@@ -10,12 +8,12 @@ from typing import Any
 import msgspec
 
 from ds101.canonical import CanonicalValue
-from ds101.explorer.late_messages import arriving_late
 from ds101.explorer.message_table import Envelope
 from ds101.explorer.schedule import PathStep
-from ds101.explorer.space import Fields, Space
-from ds101.explorer.steps import Step
-from ds101.explorer.transitions import Run
+from ds101.explorer.spaces.late_messages import arriving_late
+from ds101.explorer.spaces.space import Fields, Space
+from ds101.explorer.spaces.steps import Step
+from ds101.explorer.spaces.transitions import Run
 from ds101.model.known_names import KnownNames
 from ds101.model.stable_text import stable_repr
 from ds101.text import counted, join_names
@@ -135,7 +133,7 @@ class _TraceBuilder:
             self._add_crash(step.position, f"an exception: {crash.exception}", trigger)
         elif step.point is not None:
             # A lab's card marks the write, so its steps do not need to name it.
-            place = last_effect if self.space.determinism.is_strict else ""
+            place = last_effect if self.space.features.mode.addresses_author else ""
             self._add_crash(step.position, f"SIGKILL during {event_name}{place}", trigger)
         else:
             self._add_changes(step.position, trigger, run.attributes)

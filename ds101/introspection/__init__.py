@@ -11,8 +11,10 @@
 - annotations.py       access to annotations that may refer to undefined names
 - records.py           the fields of dataclasses and named tuples
 - state.py             the values that a node's attributes may hold
+- iterators.py         pickling for `itertools.count` and `itertools.cycle`
 - shared_variables.py  all places outside a node in which its code can keep a value
 - substitutes.py       replacements for the clocks and generators that such code can reach
+- real_inputs.py       notices the clocks and generators that have no substitute, such as a library's
 - reading_flow.py      follows a reading of a clock or a generator to the conditions that it decides
 - failed_code.py       what the user's code was doing when it raised an exception
 - remedies.py          suggestions for a wrong name or wrong fields

@@ -1,4 +1,4 @@
-"""Access to annotations that may refer to undefined names, which Python 3.14 and later evaluate lazily.
+"""Access to annotations that may refer to undefined names, which Python evaluates lazily.
 
 >>> class Node:
 ...     def greet(self, friend: "a class further down"): ...
@@ -6,30 +6,20 @@
 ['self', 'friend']
 """
 
-from __future__ import annotations
-
 import inspect
-import sys
+from annotationlib import Format, get_annotations
+from collections.abc import Callable
 from types import FunctionType
-from typing import Any
-
-LAZY_ANNOTATIONS = sys.version_info >= (3, 14)
-_AS_TEXT: dict[str, Any] = {}  # Options that make `get_annotations` return strings instead of evaluating them.
-if sys.version_info >= (3, 14):
-    from annotationlib import Format
-
-    _AS_TEXT["format"] = Format.STRING
 
 
 def annotated_names(cls: type) -> set[str]:
     """Return the names that are annotated in the class's own body."""
-    return set(inspect.get_annotations(cls, **_AS_TEXT))
+    return set(get_annotations(cls, format=Format.STRING))
 
 
-def signature_of(function: FunctionType) -> inspect.Signature:
+def signature_of(function: Callable[..., object]) -> inspect.Signature:
     """Return a function's signature, even if its annotations refer to undefined names."""
-    evaluate_annotations(function)
-    return inspect.signature(function)
+    return inspect.signature(function, annotation_format=Format.STRING)
 
 
 def evaluate_annotations(owner: type | FunctionType) -> None:
@@ -39,8 +29,8 @@ def evaluate_annotations(owner: type | FunctionType) -> None:
     as `pickle`, would fail.
     """
     if isinstance(owner, type) and "__annotate_func__" not in vars(owner):
-        return  # They are already evaluated, as they always are before Python 3.14.
+        return  # The class has no annotations, or they are already values.
     try:
         owner.__annotations__  # noqa: B018  # Reading the attribute evaluates them.
     except Exception:
-        owner.__annotations__ = inspect.get_annotations(owner, **_AS_TEXT)
+        owner.__annotations__ = get_annotations(owner, format=Format.STRING)

@@ -8,9 +8,7 @@ run at that point therefore search the raw bytes, in which each opcode is follow
 ['LIMIT', 'range', 'sorted']
 """
 
-from __future__ import annotations
-
-from collections.abc import Container, Iterator
+from collections.abc import Callable, Container, Iterator, Mapping
 from dis import EXTENDED_ARG, Instruction, get_instructions, opmap
 from functools import lru_cache
 from itertools import islice, pairwise, takewhile
@@ -20,18 +18,20 @@ from typing import Any
 # Shifting an operand right by this much gives its index in `co_names`. LOAD_GLOBAL uses the lowest bit as a flag.
 _SHIFTS = {opmap["LOAD_GLOBAL"]: 1, opmap["STORE_GLOBAL"]: 0, opmap["DELETE_GLOBAL"]: 0}
 _IMPORT = opmap["IMPORT_NAME"]
+_SMALL_INT = opmap["LOAD_SMALL_INT"]
+_MINUS_ONE = (opmap["LOAD_COMMON_CONSTANT"], 11)  # In Python 3.14, -1 is still a constant.
 _GLOBAL_ASSIGNMENTS = frozenset({opmap["STORE_GLOBAL"], opmap["DELETE_GLOBAL"]})
 _MODULE_LOADS = frozenset({"LOAD_NAME", "LOAD_GLOBAL", "LOAD_FROM_DICT_OR_GLOBALS"})
 _MODULE_STORES = frozenset({"STORE_NAME", "STORE_GLOBAL"})
-_ATTRIBUTE_LOADS = frozenset({"LOAD_ATTR", "LOAD_METHOD"})
+_LITERALS = ("LOAD_CONST", "LOAD_COMMON_CONSTANT", "LOAD_SMALL_INT")
 _CALLS = frozenset({"CALL", "CALL_KW", "CALL_FUNCTION_EX"})
-_TEXT_OPCODES = ("FORMAT_", "CONVERT_VALUE", "BUILD_STRING", "LOAD_CONST", "PRECALL")
-_BOOKKEEPING = {"RESUME", "NOP", "EXTENDED_ARG", "PRECALL", "PUSH_NULL", "COPY_FREE_VARS", "MAKE_CELL", "NOT_TAKEN"}
+_TEXT_OPCODES = ("FORMAT_", "CONVERT_VALUE", "BUILD_STRING", *_LITERALS)
+_BOOKKEEPING = {"RESUME", "NOP", "EXTENDED_ARG", "PUSH_NULL", "COPY_FREE_VARS", "MAKE_CELL", "NOT_TAKEN"}
 MAX_REMEMBERED = 4_096  # code objects
 
 
 def nested_code(code: CodeType) -> list[CodeType]:
-    """Return a code object and those of the functions, classes and comprehensions inside it, in preorder."""
+    """Return a code object and those of the functions, classes and generators inside it, in preorder."""
     parts = [code]
     for constant in code.co_consts:
         if type(constant) is CodeType:
@@ -44,15 +44,23 @@ def constants_in(code: CodeType) -> Iterator[Any]:
 
     `nested_code` would put the nested ones last, and so change the order in which the probes find numbers.
     """
+    if is_annotation(code):
+        return
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
             yield from constants_in(constant)
         else:
             yield constant
-    # Since Python 3.14, small integers are operands and not constants.
-    if (opcode := opmap.get("LOAD_SMALL_INT")) is not None:
-        pairs = zip(code.co_code[::2], code.co_code[1::2], strict=True)
-        yield from (operand for operation, operand in pairs if operation == opcode)
+    for operation, operand in zip(code.co_code[::2], code.co_code[1::2], strict=True):
+        if operation == _SMALL_INT:  # Small integers are operands and not constants.
+            yield operand
+        elif (operation, operand) == _MINUS_ONE:
+            yield -1
+
+
+def is_annotation(code: CodeType) -> bool:
+    """Return whether this is a function that the compiler has added to evaluate annotations."""
+    return code.co_name == "__annotate__"
 
 
 def names_used_by(code: CodeType) -> set[str]:
@@ -121,12 +129,48 @@ def _loads(instruction: Instruction) -> Iterator[str]:
 
 
 def imported_names(code: CodeType) -> list[str]:
-    """Return the names of the modules that a function imports, followed by those that its nested functions import."""
+    """Return the names of the modules that a function imports, followed by those that its nested functions import.
+
+    `from .a import b` gives ".a" and ".a.b", because `b` may be a module too.
+    """
     names: list[str] = []
     for part in nested_code(code):
         if _IMPORT in part.co_code[::2]:
-            names += (each.argval for each in get_instructions(part) if each.opcode == _IMPORT)
+            instructions = [each for each in get_instructions(part) if each.opcode != EXTENDED_ARG]
+            for level, members, each in zip(instructions, instructions[1:], instructions[2:], strict=False):
+                if each.opcode == _IMPORT:
+                    module = "." * level.argval + each.argval
+                    prefix = f"{module}." if each.argval else module
+                    names += (module, *(prefix + member for member in members.argval or ()))
     return names
+
+
+def with_attribute_getters(code: CodeType, getters: Mapping[str, Callable[[Any], Any]]) -> CodeType:
+    """Return code that calls `getters[name](owner)` in place of `owner.name`, unless the owner is `self`.
+
+    The call fits into the space of the lookup's inline cache, so all jumps and positions stay valid.
+
+    >>> eval(with_attribute_getters(compile("'ab'.size + 1", "", "eval"), {"size": len}))
+    3
+    """
+    constants = [with_attribute_getters(each, getters) if type(each) is CodeType else each for each in code.co_consts]
+    raw = bytearray(code.co_code)
+    for owner, lookup in pairwise(get_instructions(code) if getters.keys() & code.co_names else ()):
+        if lookup.opname == "LOAD_ATTR" and lookup.argval in getters and owner.argval != "self":
+            high, low = divmod(len(constants), 256)
+            constants.append(getters[lookup.argval])
+            steps = [("EXTENDED_ARG", high), ("LOAD_CONST", low), ("SWAP", 2), ("CALL", 0), *[("CACHE", 0)] * 3]
+            steps.append(("PUSH_NULL" if (lookup.arg or 0) & 1 else "NOP", 0))  # The lowest bit marks a method's call.
+            steps += [("NOP", 0)] * ((lookup.end_offset - lookup.start_offset) // 2 - len(steps))
+            raw[lookup.start_offset : lookup.end_offset] = (byte for name, arg in steps for byte in (opmap[name], arg))
+    if tuple(constants) == code.co_consts:
+        return code
+    return code.replace(co_code=bytes(raw), co_consts=tuple(constants), co_stacksize=code.co_stacksize + 1)
+
+
+def argument_count(frame: FrameType) -> int:
+    """Return the number of arguments of the call that a frame is making."""
+    return frame.f_code.co_code[frame.f_lasti + 1]
 
 
 def is_at_import(frame: FrameType) -> bool:
@@ -151,7 +195,7 @@ def assigned_attributes(code: CodeType, *, of_self: bool) -> frozenset[str]:
     for owner, first, second in zip(instructions, instructions[1:], instructions[2:], strict=False):
         is_augmented = (first.opname, second.opname) == ("COPY", "LOAD_ATTR")
         if is_augmented or (first.opname == "STORE_ATTR" and owner.opname != "SWAP"):  # SWAP ends an augmented one.
-            # Since Python 3.13, one instruction can load two variables.
+            # One instruction can load two variables.
             is_self = (owner.argval[-1:] if type(owner.argval) is tuple else (owner.argval,)) == ("self",)
             if is_self == of_self and (is_self or is_augmented or "LOAD_FAST" not in owner.opname):
                 names.add(second.argval if is_augmented else first.argval)
@@ -218,10 +262,10 @@ def calls_receiving(code: CodeType, offset: int) -> list[str] | None:
             continue
         if instruction.opname == "CALL":
             parts = [part for part, part_start, _ in spans if part_start == start and part.offset < instruction.offset]
-            parts = [part for part in parts if part.opname not in ("PUSH_NULL", "PRECALL")]
+            parts = [part for part in parts if part.opname != "PUSH_NULL"]
             if not all(part.opname.startswith("LOAD_") for part in parts):
                 break
-            callees.append(".".join("str" if part.opname == "LOAD_CONST" else str(part.argval) for part in parts))
+            callees.append(".".join("str" if part.opname in _LITERALS else str(part.argval) for part in parts))
         elif not instruction.opname.startswith(_TEXT_OPCODES) and instruction.argrepr not in ("+", "%"):
             break
     return callees
@@ -230,12 +274,24 @@ def calls_receiving(code: CodeType, offset: int) -> list[str] | None:
 def is_called_at(code: CodeType, offset: int) -> bool:
     """Return whether the result of the instruction at an offset is called, as `f` is in `a.f(1)`, but `a` is not."""
     current, *later = [each for each in instructions_of(code) if each.offset >= offset]
-    if current.opname == "LOAD_METHOD" or (current.opname == "LOAD_ATTR" and "NULL|self" in current.argrepr):
+    if current.opname == "LOAD_ATTR" and "NULL|self" in current.argrepr:
         return True
     # A call such as `a.f(*b)` loads an ordinary attribute. The call is then the next larger expression.
     start, end = _span(current)
     larger = next((span for span in map(_span, later) if span[0] == start and span[1] > end), None)
     return any(each.opname in _CALLS and _span(each) == larger for each in later)
+
+
+def is_raise_at(code: CodeType, offset: int) -> bool:
+    """Return whether the instruction at an offset belongs to a `raise` or `assert` statement, and raises."""
+    return code.co_code[offset] == opmap["RAISE_VARARGS"]
+
+
+def is_assigned_earlier(code: CodeType, offset: int) -> bool:
+    """Return whether the local variable that is read at an offset has an assignment before that offset."""
+    *earlier, load = takewhile(lambda instruction: instruction.offset <= offset, instructions_of(code))
+    stores = (store.argval for store in earlier if store.opname.startswith(("STORE_FAST", "STORE_DEREF")))
+    return any(load.argval in (names if isinstance(names, tuple) else (names,)) for names in stores)
 
 
 def dotted_name_at(code: CodeType, offset: int) -> list[str]:
@@ -246,7 +302,7 @@ def dotted_name_at(code: CodeType, offset: int) -> list[str]:
     while index >= 0:
         first = instructions[index]
         # In a chain over several lines, an attribute's position is only that of its own name.
-        if first.opname in _ATTRIBUTE_LOADS and _span(first)[0] == start and index:
+        if first.opname == "LOAD_ATTR" and _span(first)[0] == start and index:
             start, _ = _span(instructions[index - 1])
         elif _span(first)[0] == start and _loads_variable(first):
             return _dotted_name(instructions[index:])
@@ -262,15 +318,15 @@ def first_use_of_global(code: CodeType, name: str) -> tuple[int, str]:
         for load, following in pairwise(instructions_of(part)):
             if load.opname in _MODULE_LOADS and load.argval == name:
                 (line, _), _ = _span(load)
-                return line, following.argval if following.opname in _ATTRIBUTE_LOADS else ""
+                return line, following.argval if following.opname == "LOAD_ATTR" else ""
     return code.co_firstlineno, ""
 
 
 def _dotted_name(instructions: list[Instruction]) -> list[str]:
     variable, *later = instructions
-    # Since Python 3.13, one instruction can load two variables.
+    # One instruction can load two variables.
     name = variable.argval[-1] if isinstance(variable.argval, tuple) else variable.argval
-    return [name, *(each.argval for each in takewhile(lambda each: each.opname in _ATTRIBUTE_LOADS, later))]
+    return [name, *(each.argval for each in takewhile(lambda each: each.opname == "LOAD_ATTR", later))]
 
 
 def _loads_variable(instruction: Instruction) -> bool:

@@ -1,9 +1,8 @@
 """Parsing the code of a cell, which may contain IPython commands."""
 
-from __future__ import annotations
-
 import ast
 import re
+import warnings
 
 CELL_MAGIC = re.compile(r"\A(\s*)%%(\w+).*")
 WRAPPING_MAGICS = ("time", "capture", "prun")  # These run the rest of the cell as ordinary code.
@@ -11,6 +10,18 @@ TIME_MAGIC = re.compile(r"^(\s*)%time\s+")
 RUN_MAGIC = re.compile(r"^(\s*)%run\s+(?:-i\s+)?['\"]?([^'\"]+?\.(?:py|ipynb))['\"]?\s*$")
 OTHER_COMMAND = re.compile(r"^(\s*)(?:(?:[\w., ]+=\s*)?[%!]|\?|[\w.*]+\?+\s*$|pip\s)")
 RUN_FILE = "__ds101_run_file__"  # A lab's loader provides this function, which replaces `%run`.
+
+
+def parse_executed(source: str) -> ast.Module:
+    """Return the tree of code that has already run, which is empty if the text is not plain Python.
+
+    A cell may contain IPython commands, and a file may have been edited since it was imported.
+    """
+    try:
+        with warnings.catch_warnings(action="ignore"):  # Python warned when it first compiled the code.
+            return ast.parse(source)
+    except SyntaxError, ValueError:
+        return ast.Module([], [])
 
 
 def parse_source(source: str, name: str, *, in_notebook: bool) -> tuple[list[ast.stmt], list[int]]:

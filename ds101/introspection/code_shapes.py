@@ -8,16 +8,15 @@
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dis import Instruction, hasconst, hasfree, haslocal, hasname
+from itertools import filterfalse
 from types import CodeType
 
-from ds101.introspection.bytecode import instructions_of, nested_code
+from ds101.introspection.bytecode import instructions_of, is_annotation, nested_code
 
 LENGTH = 8  # instructions in a shape
-SYNONYMS = {"LOAD_METHOD": "LOAD_ATTR", "LOAD_DEREF": "LOAD_GLOBAL"}  # These depend on where a name is defined.
+SYNONYMS = {"LOAD_DEREF": "LOAD_GLOBAL"}  # The choice depends on where a name is defined.
 OPERATORS = {"BINARY_OP", "COMPARE_OP"}
 NAMED = {*hasname, *haslocal, *hasfree}
 
@@ -28,7 +27,7 @@ def shapes_of(code: CodeType) -> set[Shape]:
     """Return the shape of every run of `LENGTH` instructions in a function, including its nested functions."""
     return {
         _shape(instructions[start : start + LENGTH])
-        for instructions in map(instructions_of, nested_code(code))
+        for instructions in map(instructions_of, filterfalse(is_annotation, nested_code(code)))
         for start in range(len(instructions) - LENGTH + 1)
     }
 
@@ -40,7 +39,7 @@ def _shape(instructions: Sequence[Instruction]) -> Shape:
     def operand(instruction: Instruction) -> object:
         if instruction.opcode in NAMED:
             return names.setdefault(instruction.argval, len(names))
-        if instruction.opcode in hasconst:
+        if instruction.opcode in hasconst or instruction.opname == "LOAD_SMALL_INT":
             return instruction.argval if isinstance(instruction.argval, int | float) else None
         return instruction.argrepr if instruction.opname in OPERATORS else None
 

@@ -6,15 +6,13 @@ Installed packages are imported by name. If the code uses something that cannot 
 or a running cluster, the error names it before any process starts.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import pickle
 import sys
 import threading
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, suppress
 from contextvars import ContextVar
 from enum import Enum
 from functools import (
@@ -32,16 +30,19 @@ from cloudpickle.cloudpickle import _class_setstate, _get_or_create_tracker_id
 from ds101.errors import Mistake
 from ds101.introspection.bytecode import first_use_of_global, global_names, names_used_by
 from ds101.introspection.course_packages import is_course_module
-from ds101.introspection.module_names import Payload, imported_inside, is_defined_in_main
+from ds101.introspection.module_names import Payload, imported_inside, is_defined_in_main, resolved_global
 from ds101.introspection.pickler import CACHES, Pickler, find_class, is_pickled_by_value
 from ds101.introspection.records import field_types, is_record
 from ds101.introspection.source_location import format_line_of, format_location
-from ds101.introspection.state import IMMUTABLE, LRU_CACHE, MUTABLE, has_identity
-from ds101.introspection.user_code import is_local
+from ds101.introspection.state import IMMUTABLE, LRU_CACHE, MUTABLE, frozendict, has_identity, sentinel
+from ds101.introspection.user_code import is_installed, is_local
 from ds101.introspection.world_advice import advice_on_use, is_world
 
 OPEN_FILES = (io.TextIOWrapper, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.FileIO)
-_NEVER_SENTINELS = (FunctionType, type, tuple, frozenset, *MUTABLE, *IMMUTABLE, Enum)
+_NEVER_SENTINELS = (FunctionType, type, tuple, frozenset, frozendict, *MUTABLE, *IMMUTABLE, Enum)
+# A class and its pickled copy must lead to the same values, but only one of them may have a cache or lazy annotations.
+# The names in `__static_attributes__` would pass for strings that the code contains.
+NOT_WALKED = {*CACHES, "__annotate_func__", "__annotations_cache__", "__static_attributes__"}
 _by_value_lock = threading.RLock()
 
 
@@ -98,7 +99,7 @@ class _Pickler(Pickler):
     def __init__(self, file: io.BytesIO, root: Any, sentinels: Sequence[Any] = (), has_labs: bool = False) -> None:
         super().__init__(file)
         self.has_labs = has_labs
-        self.sentinels = {id(sentinel): index for index, sentinel in enumerate(sentinels)}
+        self.sentinels = {id(value): index for index, value in enumerate(sentinels)}
         self.root = root
         self.by_value: list[ModuleType] = []
         self.definitions: list[Any] = []  # The classes and functions for the receiver's `__main__`.
@@ -128,7 +129,7 @@ class _Pickler(Pickler):
             module = sys.modules.get(obj.__module__ or "")
             if (
                 module is not None
-                and is_local(module)
+                and _is_sent_by_value(module)
                 and not (self.has_labs and is_course_module(module.__name__))
                 and module.__name__ not in cloudpickle.list_registry_pickle_by_value()
             ):
@@ -137,9 +138,14 @@ class _Pickler(Pickler):
         if is_record(obj) and is_pickled_by_value(obj):
             with suppress(Mistake):  # Resolve the annotations now, because the receiving process cannot.
                 field_types(obj)
-        if isinstance(obj, ModuleType) and is_local(obj):  # For `import helpers`, send only the names that are used.
+        if isinstance(obj, ModuleType) and _is_sent_by_value(obj):  # For `import helpers`, send only the used names.
             return ModuleType, (obj.__name__,), {name: vars(obj)[name] for name in sorted(self.used & set(vars(obj)))}
         return super().reducer_override(obj)
+
+
+def _is_sent_by_value(module: ModuleType) -> bool:
+    # An installed protocol is imported instead, because it may hold a lock or a compiled module.
+    return is_local(module) and not is_installed(module)
 
 
 def _sentinel_at(index: int) -> Any:
@@ -154,7 +160,7 @@ def copy_of(value: Any, sentinels: Sequence[Any] = ()) -> Any:
     """
     try:
         data = dump_without_classes(value, sentinels)
-    except (TypeError, pickle.PicklingError, AttributeError, RecursionError):
+    except TypeError, pickle.PicklingError, AttributeError, RecursionError:
         return load(dump(value))  # This raises an error that says which part of the value is to blame.
     return load(data, sentinels)
 
@@ -209,8 +215,8 @@ def local_modules(value: Any) -> list[ModuleType]:
             if module is not None and is_local(module):
                 modules[module] = None
         if isinstance(reference.value, FunctionType) and is_pickled_by_value(reference.value):
-            modules |= dict.fromkeys(imported_inside(reference.value.__code__))
-    return list(modules)
+            modules |= dict.fromkeys(imported_inside(reference.value))
+    return list(filter(_is_sent_by_value, modules))
 
 
 def _describe_use_of_world(value: Any) -> str:
@@ -261,16 +267,11 @@ _known_references: ContextVar[KnownReferences | None] = ContextVar("known_refere
 MAX_KNOWN_REFERENCES = 2_000  # Each trial creates a few classes, which must not be kept forever.
 
 
-@contextmanager
-def assuming_unchanged_code(known: KnownReferences) -> Iterator[None]:
+def assuming_unchanged_code(known: KnownReferences) -> AbstractContextManager[object]:
     """Let `walk` analyze each class and function only once, across all blocks that are given the same dict."""
     if len(known) > MAX_KNOWN_REFERENCES:
         known.clear()
-    token = _known_references.set(known)
-    try:
-        yield
-    finally:
-        _known_references.reset(token)
+    return _known_references.set(known)
 
 
 def walk(value: Any) -> Iterator[Reference]:
@@ -310,7 +311,7 @@ def is_sentinel(value: Any) -> bool:
     """
     if isinstance(value, _NEVER_SENTINELS):
         return False
-    if type(value) is object:
+    if type(value) in (object, sentinel):
         return True
     is_empty = has_identity(value) and getattr(value, "__dict__", None) == {}
     return is_empty or (_is_ordinary_class(type(value)) and is_pickled_by_value(type(value)))
@@ -324,21 +325,22 @@ def _is_ordinary_class(cls: type) -> bool:
 def _reached_from(obj: Any) -> Iterator[Reference]:
     if isinstance(obj, tuple | list):
         yield from map(Reference, obj)
-    elif isinstance(obj, dict):
+    elif isinstance(obj, dict | frozendict):
         yield from map(Reference, obj.values())
     elif isinstance(obj, type) and is_pickled_by_value(obj):
         yield from map(Reference, obj.__mro__[1:])
         for name, member in sorted(vars(obj).items()):
-            if member is not None and name not in CACHES:  # A cache is not pickled with its class.
+            if member is not None and name not in NOT_WALKED:
                 yield Reference(_unwrap(member))
     elif isinstance(obj, FunctionType) and is_pickled_by_value(obj):
         names = names_used_by(obj.__code__)
         for name in sorted(global_names(obj.__code__) & obj.__globals__.keys()):
-            if isinstance(obj.__globals__[name], ModuleType):
-                yield from map(Reference, _used_members(obj.__globals__[name], names))
+            value = resolved_global(obj.__globals__, name, names)
+            if isinstance(value, ModuleType):
+                yield from map(Reference, _used_members(value, names))
             else:
-                yield Reference(obj.__globals__[name], name, obj)
-        for module in imported_inside(obj.__code__):
+                yield Reference(value, name, obj)
+        for module in imported_inside(obj):
             yield from map(Reference, _used_members(module, names))
         yield from (Reference(cell.cell_contents) for cell in obj.__closure__ or () if _is_filled(cell))
         yield from map(Reference, (obj.__defaults__ or (), obj.__kwdefaults__ or ()))
@@ -355,7 +357,7 @@ def _used_members(module: ModuleType, names: set[str]) -> Iterator[Any]:
     if not is_local(module):
         return
     for name in sorted(names & set(vars(module))):
-        member = vars(module)[name]
+        member = resolved_global(vars(module), name, names)
         if isinstance(member, ModuleType):
             yield from _used_members(member, names - {name})
         else:

@@ -1,7 +1,5 @@
 """What the user's code was doing when it raised an exception. A node's process may not have the source text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from inspect import getattr_static
 from types import FrameType

@@ -4,18 +4,21 @@
 may refer to a module next to the notebook. Both lookups must keep working after the code is sent to another process.
 """
 
-from __future__ import annotations
-
 import sys
-from collections.abc import Iterator, Sequence
+import types
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
+from functools import reduce
 from importlib import import_module
-from importlib.util import find_spec
-from types import CodeType, ModuleType
+from importlib.util import find_spec, resolve_name
+from itertools import takewhile
+from types import FunctionType, ModuleType
 from typing import Any
 
 from ds101.introspection.bytecode import imported_names
 from ds101.introspection.user_code import is_local, is_user_code
+
+LazyImport: Any = getattr(types, "LazyImportType", type("LazyImport", (), {}))  # The website has Python 3.14.
 
 
 class Payload:
@@ -47,10 +50,33 @@ def is_defined_in_main(definition: Any) -> bool:
     return definition.__module__ == "__main__" and vars(sys.modules["__main__"]).get(definition.__name__) is definition
 
 
-def imported_inside(code: CodeType) -> Iterator[ModuleType]:
+def resolved_global(namespace: dict[str, Any], name: str, attributes: Collection[str]) -> Any:
+    """Return a global or None. If it is a lazy import, complete that first, as the first use of the name would.
+
+    From then on, every check sees what an ordinary import would have bound. After `lazy import a.b`, the
+    submodule is a second lazy import, which is completed if its name is among the `attributes` that the code uses.
+    """
+    if type(namespace.get(name)) is LazyImport:
+        with suppress(Exception):  # If the import fails here, it will fail again when the name is used.
+            namespace[name] = namespace[name].resolve()
+    value = namespace.get(name)
+    if type(value) is ModuleType and "__path__" in vars(value):
+        _import_submodules(value, attributes)
+    return value
+
+
+def _import_submodules(package: ModuleType, names: Collection[str]) -> None:
+    prefix = f"{package.__name__}."
+    for path in sorted(path for path in tuple(getattr(sys, "lazy_modules", ())) if path.startswith(prefix)):
+        with suppress(Exception):
+            reduce(getattr, takewhile(names.__contains__, path.removeprefix(prefix).split(".")), package)
+
+
+def imported_inside(function: FunctionType) -> Iterator[ModuleType]:
     """Yield the user's modules that a function or its nested functions import when they run."""
-    for name in imported_names(code):
-        yield from _local_modules(name)
+    for name in imported_names(function.__code__):
+        with suppress(ImportError):  # The import will fail again when the function runs.
+            yield from _local_modules(resolve_name(name, function.__globals__.get("__package__")))
 
 
 def _local_modules(name: str) -> Iterator[ModuleType]:
@@ -58,8 +84,10 @@ def _local_modules(name: str) -> Iterator[ModuleType]:
     package, _, _ = name.rpartition(".")
     if package:
         yield from _local_modules(package)
+        if package not in sys.modules:  # It is a library, which `find_spec` would import.
+            return
     with suppress(Exception):  # If the import fails here, it will fail again when the function runs.
-        if name not in sys.modules and (spec := find_spec(name)) and is_user_code(spec.origin or "<frozen"):
-            import_module(name)
+        if name not in sys.modules and (spec := find_spec(name)) and (spec.origin is None or is_user_code(spec.origin)):
+            import_module(name)  # A namespace package has no origin, and importing it runs no code.
     if (module := sys.modules.get(name)) and is_local(module):
         yield module

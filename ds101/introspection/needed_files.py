@@ -3,8 +3,6 @@
 The code is read and not run. `sys.modules` would miss an import in a function that only another process calls.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import sys
@@ -112,7 +110,7 @@ def _nodes_of(source: str, in_notebook: bool) -> Iterator[ast.AST]:
     try:
         with warnings.catch_warnings(action="ignore"):  # The user sees any warning when the code runs.
             statements, _ = parse_source(source, "<cell>", in_notebook=in_notebook)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return
     for statement in statements:
         yield from ast.walk(statement)
@@ -122,5 +120,5 @@ def _source_of(file: Path) -> str:
     try:
         with tokenize.open(file) as stream:
             return stream.read()
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return ""

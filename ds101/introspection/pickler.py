@@ -8,30 +8,25 @@ the filename with `<dynamic-code>`, so that equal functions pickle to equal byte
 True
 """
 
-from __future__ import annotations
-
 import io
+import os
 import pickle
 import sys
-import typing
-from ast import literal_eval
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import MISSING, is_dataclass
 from enum import Enum
 from functools import (
     cached_property,
     lru_cache,
-    partial,
     reduce,
     singledispatch,
     singledispatchmethod,
 )
-from itertools import count
-from operator import or_
+from operator import getitem, or_
 from struct import Struct
+from threading import RLock
 from types import CodeType, FunctionType
-from typing import Any, ForwardRef, NewType, ParamSpec, TypeVarTuple
+from typing import Any, ForwardRef, NewType, ParamSpec, TypeAliasType, TypeVar, TypeVarTuple
 from weakref import WeakKeyDictionary
 
 import cloudpickle
@@ -43,18 +38,24 @@ from cloudpickle.cloudpickle import (
 )
 
 from ds101.errors import HandlerTimeout
-from ds101.introspection.annotations import LAZY_ANNOTATIONS, evaluate_annotations
+from ds101.introspection.annotations import evaluate_annotations
+from ds101.introspection.bytecode import global_names, names_used_by
 from ds101.introspection.course_packages import is_course_module
-from ds101.introspection.state import LRU_CACHE, is_plain_object, own_slots
+from ds101.introspection.module_names import LazyImport, resolved_global
+from ds101.introspection.state import LRU_CACHE, is_plain_object, own_slots, sentinel
 from ds101.introspection.user_code import is_user_module
 
 CACHES = {"__msgspec_cache__", "__ds101_kinds__", "__slotnames__"}  # These are rebuilt on demand.
-_CODE = (type, FunctionType, CodeType, ForwardRef)  # The only types that need `reducer_override`.
+_CODE = (type, FunctionType, CodeType, ForwardRef, LazyImport, sentinel)  # The only types that need `reducer_override`.
 _PICKLING_METHODS = {"__reduce__", "__reduce_ex__", "__getstate__", "__getnewargs__", "__getnewargs_ex__"}
 # The file name precedes the code's name among the arguments of `CodeType`. `inspect.signature` would slow the import.
 _FILENAME = cloudpickle.Pickler.dispatch_table[CodeType](compile("", "", "exec"))[1].index("<module>") - 1
-_TypeAliasType: Any = getattr(typing, "TypeAliasType", NewType)  # The `type` statement is new in Python 3.12.
-TYPING_CONSTRUCTS = (NewType, ParamSpec, TypeVarTuple, _TypeAliasType)
+TYPING_CONSTRUCTS = (NewType, ParamSpec, TypeVarTuple, TypeAliasType)
+
+# Python 3.14 can raise Ctrl-C or the watchdog's exception between a lock's `__enter__` and the body of its `with`
+# statement, which leaves the lock held (CPython issue 148874). With cloudpickle's plain lock, the thread would then
+# block forever on the next class that it pickles. Deferring Ctrl-C instead would not hold back the watchdog.
+cloudpickle.cloudpickle._DYNAMIC_CLASS_TRACKER_LOCK = RLock()
 
 
 def _reduce_typing_construct(construct: Any) -> Any:
@@ -63,13 +64,56 @@ def _reduce_typing_construct(construct: Any) -> Any:
         return NewType, (construct.__name__, construct.__supertype__)
     if isinstance(construct, ParamSpec | TypeVarTuple):
         return type(construct), (construct.__name__,)
-    return partial(_TypeAliasType, type_params=construct.__type_params__), (construct.__name__, construct.__value__)
+    try:
+        value = construct.__value__
+    except Exception:  # Like an annotation, an alias may use undefined names.
+        value = Any
+    # An alias may contain itself, so it has to exist before its value is loaded.
+    parameters = [parameter.__name__ for parameter in construct.__type_params__]
+    return _empty_alias, (construct.__name__, parameters), [value], None, None, _fill_alias
 
 
-def _count_arguments(representation: str) -> tuple[Any, ...]:
-    """Return the arguments that rebuild an `itertools.count` at its current position, given its `repr`."""
-    arguments = representation.removeprefix("count(").removesuffix(")")
-    return tuple(literal_eval(f"[{arguments}]"))
+def _empty_alias(name: str, parameters: list[str]) -> Any:
+    """Return an alias whose value is looked up later, which only a `type` statement can create."""
+    namespace = {"__name__": "__main__"}
+    brackets = f"[{', '.join(parameters)}]" if parameters else ""
+    exec(f"type {name}{brackets} = __values__[0]", namespace)
+    return namespace[name]
+
+
+def _fill_alias(alias: Any, values: list[Any]) -> None:
+    alias.evaluate_value.__globals__["__values__"] = values
+
+
+def _reduce_lazy_import(lazy: Any) -> Any:
+    """Return how to rebuild what a lazy import stands for. One that fails stays lazy, because it may never be used."""
+    try:
+        return getitem, ([lazy.resolve()], 0)
+    except ImportError:
+        return _import_lazily, (repr(lazy).split("'")[1],)  # No attribute has the module's name.
+
+
+def _import_lazily(module: str) -> Any:
+    namespace: dict[str, Any] = {}
+    exec(f"lazy import {module} as value", namespace)
+    return namespace["value"]
+
+
+# Like its classes, the user's sentinels have tracking IDs. Pickle would look for a global with the sentinel's name.
+_sentinel_ids: dict[Any, str] = {}
+_sentinels: dict[str, Any] = {}
+
+
+def _reduce_sentinel(value: Any) -> Any:
+    tracking_id = _sentinel_ids.setdefault(value, os.urandom(16).hex())
+    _sentinels[tracking_id] = value
+    return _find_sentinel, (tracking_id, value.__name__, repr(value))
+
+
+def _find_sentinel(tracking_id: str, name: str, text: str) -> Any:
+    value = _sentinels.setdefault(tracking_id, sentinel(name, repr=text))
+    _sentinel_ids[value] = tracking_id
+    return value
 
 
 class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no types
@@ -83,15 +127,25 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
             return ForwardRef, (obj.__forward_arg__,)
         if isinstance(obj, TYPING_CONSTRUCTS) and is_pickled_by_value(obj):
             return _reduce_typing_construct(obj)
+        if isinstance(obj, TypeVar):
+            try:
+                _ = obj.__bound__, obj.__constraints__
+            except Exception:  # These are evaluated lazily, so they may use undefined names.
+                return TypeVar, (obj.__name__,)
+        if type(obj) is LazyImport:
+            return _reduce_lazy_import(obj)
+        if type(obj) is sentinel and (obj in _sentinel_ids or is_user_module(obj.__module__ or "")):
+            return _reduce_sentinel(obj)
         if obj is MISSING:  # `dataclasses` compares defaults with this object by identity.
             return "MISSING"
         if isinstance(obj, Struct):
             return Struct, (obj.format,)
-        if type(obj) is count:  # Python 3.14 no longer pickles a counter.
-            with suppress(ValueError):  # Its numbers may have no literals.
-                return count, _count_arguments(repr(obj))
-        if LAZY_ANNOTATIONS and isinstance(obj, type | FunctionType) and not _should_pickle_by_reference(obj):
+        if isinstance(obj, type | FunctionType) and not _should_pickle_by_reference(obj):
             evaluate_annotations(obj)
+            if isinstance(obj, FunctionType):  # cloudpickle sends only the submodules that have been imported.
+                names = names_used_by(obj.__code__)
+                for name in sorted(global_names(obj.__code__)):
+                    resolved_global(obj.__globals__, name, names)
         reduced = _reduce_decorated(obj) or super().reducer_override(obj)
         if isinstance(reduced, tuple) and reduced[-1] is _class_setstate:
             _complete_definition(obj, reduced)

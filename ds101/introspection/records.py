@@ -1,8 +1,5 @@
 """Classes with named fields (messages, dataclasses and named tuples): their annotations, and how to rebuild them."""
 
-from __future__ import annotations
-
-import inspect
 import typing
 from collections.abc import Callable, Mapping
 from copy import deepcopy
@@ -11,6 +8,7 @@ from typing import Any
 from weakref import WeakSet
 
 from ds101.errors import Mistake
+from ds101.introspection.annotations import signature_of
 
 _fieldless: WeakSet[Any] = WeakSet()  # The dataclasses that had valid annotations but no fields.
 
@@ -56,7 +54,7 @@ def rebuilder(cls: Any, runs_user_code: bool) -> Callable[[dict[str, Any]], Any]
     """
     init_names = [field.name for field in fields(cls) if field.init]
     try:
-        inspect.signature(cls.__init__).bind(None, **dict.fromkeys(init_names))
+        signature_of(cls.__init__).bind(None, **dict.fromkeys(init_names))
         can_construct = True
     except TypeError:  # It needs an InitVar, or has a handwritten __init__.
         can_construct = False

@@ -1,15 +1,14 @@
 """Suggestions for an exception that a wrong name, wrong fields or a change to a frozen value has caused."""
 
-from __future__ import annotations
-
 import builtins
 import dataclasses
 import re
 from collections.abc import Iterable, Iterator
-from inspect import getattr_static, signature
+from inspect import getattr_static
 from itertools import dropwhile
 from typing import Any
 
+from ds101.introspection.annotations import signature_of
 from ds101.introspection.failed_code import Site, is_node, sites_in_handler, sites_of
 from ds101.introspection.user_code import is_user_code
 from ds101.introspection.world_advice import NODE_CLOCK, NODE_NAMES, advice_on_method, advice_on_world
@@ -158,7 +157,7 @@ def _for_arguments(constructor: str, unknown_keyword: str, site: Site) -> str:
     cls = next((candidate for candidate in candidates if candidate.__init__.__qualname__ == constructor), None)
     if cls is None:
         return ""
-    parameters = list(signature(cls.__init__).parameters.values())[1:]
+    parameters = list(signature_of(cls.__init__).parameters.values())[1:]
     fields = [parameter.name for parameter in parameters]
     optional = [parameter.name for parameter in parameters if parameter.default is not parameter.empty]
     guess = _closest(unknown_keyword, fields)

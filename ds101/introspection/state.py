@@ -5,8 +5,7 @@ Functions, locks, open files and threads are not. As an exception, a `defaultdic
 that it is not a closure.
 """
 
-from __future__ import annotations
-
+import builtins
 import pickle
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping
@@ -19,16 +18,23 @@ from typing import Any, TypeGuard
 
 from ds101.errors import Mistake
 from ds101.introspection.failed_code import is_node
+from ds101.introspection.iterators import register_reducers
 from ds101.introspection.world_advice import advice_on_use, is_world
+
+# The website's Python 3.14 lacks these types, so it gets classes that have no instances.
+frozendict: Any = getattr(builtins, "frozendict", type("frozendict", (), {}))
+sentinel: Any = getattr(builtins, "sentinel", type("sentinel", (), {}))
 
 IMMUTABLE = frozenset({type(None), bool, int, float, str, bytes})
 MUTABLE = (list, dict, set, bytearray, deque)
 LRU_CACHE = type(lru_cache(len))  # The type of a cached function has no public name.
 UNCOPYABLE = "uncopyable value"  # The `subject` of the error for a value that no runtime supports.
-_CONTAINERS = (*MUTABLE, tuple, frozenset)
+_CONTAINERS = (*MUTABLE, tuple, frozenset, frozendict)
 _COLLECTIONS = frozenset({list, tuple, set, frozenset, deque})
-_SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random)
+_SIMPLE = (type(None), bool, int, float, complex, str, bytes, bytearray, range, Enum, type, Random, sentinel)
 _CODE = (FunctionType, LambdaType, MethodType, GeneratorType, ModuleType)
+
+register_reducers()
 
 
 def check_copyable(where: str, value: Any) -> None:
@@ -86,6 +92,12 @@ def _describe_uncopyable(culprit: Any) -> str:
         return f"a {type(culprit).__name__}. {advice_on_use('')}"
     if is_node(culprit):
         return "a node, which a node can't keep in its state. Pass the node as an argument to the method that needs it."
+    if type(culprit).__module__ == "itertools":
+        return (
+            f"an itertools.{type(culprit).__name__.lstrip('_')}, which a node can't keep because it can't be copied. "
+            "Keep its items in a list, as in `iter(list(...))`. If it is endless, use `itertools.count`, "
+            "`itertools.cycle` with a list of plain data, or a number that you update yourself."
+        )
     return (
         f"{_with_article(culprit)}, which a node can't keep because it can't be copied, compared or sent. "
         "Keep plain data instead, such as numbers, strings, lists, dicts and messages."

@@ -4,6 +4,9 @@ While a handler runs, the user's variables hold substitutes instead of such obje
 The modules themselves are never patched, so ds101, `logging` and other libraries see the real ones. In any other
 thread, a substitute behaves like the real object.
 
+A class such as `datetime` cannot be replaced, because libraries compare it by identity. Instead, the user's functions
+get code in which looking up `now` on any class yields a substitute.
+
 >>> class Stopped(InputSource):
 ...     def read(self, kind, call, variable):
 ...         return 0.0 if kind is Input.CLOCK else call()
@@ -12,10 +15,7 @@ thread, a substitute behaves like the real object.
 0.0
 """
 
-from __future__ import annotations
-
 import builtins
-import copyreg
 import datetime
 import io
 import os
@@ -26,32 +26,30 @@ import time
 from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from functools import partial
-from types import BuiltinMethodType, FunctionType, MethodType, MethodWrapperType, ModuleType
+from types import BuiltinMethodType, CodeType, FunctionType, MethodType, MethodWrapperType, ModuleType
 from typing import Any, Self
 
-from ds101.introspection.bytecode import is_at_import
+from ds101.introspection.bytecode import is_at_import, with_attribute_getters
 from ds101.introspection.shared_variables import Contents, Reach, Variable, entries, is_special
 from ds101.introspection.user_code import belongs_to_user
 
 MODULES = frozenset({"time", "timeit", "datetime", "random", "os", "uuid", "secrets", "numpy", "numpy.random"})
 DATE_READERS = ("now", "utcnow", "today")
-# These modules and classes have many other uses, so they need a substitute only if the code has one of these names.
-_NEEDED_FOR = {
-    **dict.fromkeys(("datetime", "date"), DATE_READERS),
-    "os": ("urandom",),
-    "numpy": ("random",),
-}
+# These modules have many other uses, so they need a substitute only if the code has one of these names.
+_NEEDED_FOR = {"os": ("urandom",), "numpy": ("random",)}
 _COUNTERS = ("time", "monotonic", "perf_counter", "process_time", "thread_time", "clock_gettime")
 _CLOCKS = frozenset({*_COUNTERS, *(f"{name}_ns" for name in _COUNTERS)})
 # These functions read the clock if they get this number of arguments. Otherwise, they only convert a time.
 CALENDARS = {"localtime": 0, "gmtime": 0, "ctime": 0, "asctime": 0, "strftime": 1}
 # For each function of `uuid` and `secrets`, how to make a result like a real one from a generator.
-TOKENS: dict[str, Callable[[Any, Any, tuple[Any, ...]], Any]] = {
-    **dict.fromkeys(("uuid1", "uuid4", "uuid6", "uuid7"), lambda draw, real, _: type(real)(int=draw.getrandbits(128))),
+TOKENS: dict[str, Callable[[Any, Any, partial[Any]], Any]] = {
+    **dict.fromkeys(("uuid1", "uuid4", "uuid6", "uuid7"), lambda draw, real, _: _uuid(draw, real)),
     **dict.fromkeys(("token_hex", "token_urlsafe"), lambda draw, real, _: draw.randbytes(len(real)).hex()[: len(real)]),
     **dict.fromkeys(("token_bytes", "urandom"), lambda draw, real, _: draw.randbytes(len(real))),
-    "randbelow": lambda draw, _, arguments: draw.randrange(*arguments),
+    "randbelow": lambda draw, _, call: draw.randrange(*call.args, *call.keywords.values()),
+    "uuid8": lambda draw, _, call: _uuid8(draw, call),
 }
+_UUID8_BITS = {"a": 48, "b": 12, "c": 62}  # The width of each argument.
 DEFAULT_GENERATOR = getattr(random.getstate, "__self__", None)  # The functions of `random` are its bound methods.
 _import = builtins.__import__
 
@@ -98,21 +96,34 @@ class Substitution:
     def __init__(self, reach: Reach) -> None:
         self._reach = reach
         self.pairs: dict[Variable, dict[Any, tuple[Any, Any]]] = {}  # By key: the real value and its substitute.
+        self._codes: dict[FunctionType, tuple[CodeType, CodeType]] = {}  # The real code and its latest substitute.
+        self._functions_seen = 0
         self._outer_imports: list[Any] = []
+        self.add_functions()
 
-    def add(self, variable: Variable, contents: Contents) -> None:
-        """Prepare substitutes for the values in a variable that need one."""
+    def add_functions(self) -> None:
+        """Prepare code for the functions that have been reached since the last call, if they can read a date."""
+        if self._functions_seen == len(self._reach.functions) or self._reach.names.isdisjoint(DATE_READERS):
+            return
+        if "datetime" in self._reach.imports or any(map(_provides_dates, self._reach.values)):
+            for function in self._reach.functions[self._functions_seen :]:
+                if (code := with_attribute_getters(function.__code__, _DATE_GETTERS)) is not function.__code__:
+                    self._codes[function] = function.__code__, code
+            self._functions_seen = len(self._reach.functions)
+
+    def add(self, variable: Variable, contents: Contents, convert: Callable[[Any], Any] = lambda value: value) -> None:
+        """Prepare substitutes for the values in a variable that need one. `convert` may replace any other value."""
         for key, value in entries(contents):
             if is_special(key) or not _needs_substitute(value, self._reach.names):
                 continue
-            substitute = substitute_for(value, variable.name_of(key))
+            substitute = convert(substitute_for(value, variable.name_of(key)))
             if substitute is not value:
                 self.pairs.setdefault(variable, {})[key] = value, substitute
 
     @property
     def is_needed(self) -> bool:
         """Whether the code can reach an outside input."""
-        return bool(self.pairs) or self._imports_an_input
+        return bool(self.pairs or self._codes) or self._imports_an_input
 
     @property
     def _imports_an_input(self) -> bool:
@@ -137,12 +148,14 @@ class Substitution:
                 if key in pairs and value is pairs[key][not install]:
                     contents[key] = pairs[key][install]
             variable.write(contents)
-        if not self._reach.names.isdisjoint(DATE_READERS):
-            for namespace in self._reach.type_users.values():
-                if install:
-                    namespace.setdefault("type", _TYPE)
-                elif namespace.get("type") is _TYPE:
-                    del namespace["type"]
+        for function in self._codes:
+            codes = self._codes[function]
+            # The probe for the order of sets replaces code too.
+            if install and all(function.__code__ is not code for code in codes):
+                real = function.__code__
+                codes = self._codes[function] = real, with_attribute_getters(real, _DATE_GETTERS)
+            if function.__code__ is codes[not install]:
+                function.__code__ = codes[install]
 
 
 class Substitute:
@@ -200,29 +213,16 @@ class _IteratorSubstitute(Substitute):
         return self.__getattr__("__next__")()
 
 
-class _ClassSubstitute(Substitute, type):
-    """A substitute that is itself a class, as a `case` pattern requires."""
-
-    def __new__(cls, name: str, bases: tuple[type, ...], namespace: dict[str, Any]) -> Any:
-        real_bases = tuple(vars(base).get("_real", base) for base in bases)
-        return type(name, real_bases, namespace) if bases else type.__new__(cls, name, (), namespace)
-
-    __init__ = type.__init__  # The attributes are in the namespace of the class.
+def _provides_dates(value: Any) -> bool:
+    return value is datetime or (issubclass(type(value), type) and issubclass(value, datetime.date))
 
 
-class _TypeSubstitute(Substitute):
-    """A replacement for `type` that returns substitutes, so that `type(value) is datetime` remains true."""
-
-    def __call__(self, *arguments: Any, **keywords: Any) -> Any:
-        cls = type(*arguments, **keywords)
-        return self if cls is type else _DATE_CLASSES.get(cls, cls)
+def _date_reader(name: str, owner: Any) -> Any:
+    attribute = getattr(owner, name)
+    return Substitute(attribute, "") if input_of(attribute) is Input.DATE else attribute
 
 
-_TYPE = _TypeSubstitute(type, "type")
-_DATE_CLASSES: dict[type, type] = {
-    cls: _ClassSubstitute(cls.__name__, (), {"_real": cls, "_name": ""}) for cls in (datetime.datetime, datetime.date)
-}
-copyreg.pickle(_ClassSubstitute, lambda substitute: (substitute_for, (substitute._real,)))
+_DATE_GETTERS = {name: partial(_date_reader, name) for name in DATE_READERS}
 
 
 def substitute_for(value: Any, name: str = "") -> Any:
@@ -243,17 +243,15 @@ def substitute_for(value: Any, name: str = "") -> Any:
         parts = (value.func, *value.args)
         replaced = substitute_for(parts, name)
         return value if replaced is parts else partial(*replaced, **value.keywords)
-    if kind is type and value in _DATE_CLASSES:
-        return _DATE_CLASSES[value]
     if _is_iterator(value):
         return _IteratorSubstitute(value, name)
-    is_module = kind is ModuleType and value.__name__ in MODULES
-    return Substitute(value, name) if is_module or _is_generator(value) or input_of(value) else value
+    is_module = kind is ModuleType and value.__name__ in MODULES and value is not datetime
+    return Substitute(value, name) if is_module or is_generator(value) or input_of(value) else value
 
 
 def _needs_substitute(value: Any, names: set[str]) -> bool:
-    """Return False for a module or class through which code with these names cannot reach an outside input."""
-    needed_for = _NEEDED_FOR.get(value.__name__) if type(value) in (ModuleType, type) else None
+    """Return False for a module through which code with these names cannot reach an outside input."""
+    needed_for = _NEEDED_FOR.get(value.__name__) if type(value) is ModuleType else None
     return needed_for is None or not names.isdisjoint(needed_for)
 
 
@@ -275,7 +273,8 @@ def _is_iterator(value: Any) -> bool:
     )
 
 
-def _is_generator(value: Any) -> bool:
+def is_generator(value: Any) -> bool:
+    """Return whether a value is a random generator of Python's or NumPy's."""
     kind = type(value)
     is_numpy = kind.__name__ in ("RandomState", "Generator") and kind.__module__.startswith("numpy.")
     return is_numpy or issubclass(kind, random.Random)
@@ -290,16 +289,16 @@ def input_of(function: Any) -> Input | None:
         return None
     owner = getattr(function, "__self__", None)
     name = getattr(function, "__name__", "")
-    module = getattr(function, "__module__", None) or ""
+    module = str(getattr(function, "__module__", ""))  # In psutil, this is the module itself.
     if function is time.sleep:
         return Input.SLEEP
     if owner is time:
         if name in _CLOCKS:
             return Input.CLOCK
         return Input.CALENDAR if name in CALENDARS else None
-    if owner is datetime.datetime or owner is datetime.date:
+    if type(function) is BuiltinMethodType and isinstance(owner, type) and issubclass(owner, datetime.date):
         return Input.DATE if name in DATE_READERS else None
-    if _is_generator(owner):
+    if is_generator(owner):
         return Input.DRAW if isinstance(owner, random.Random) else Input.NUMPY
     if _is_iterator(owner):
         return Input.NEXT_ITEM if name in ("__next__", "send") else None
@@ -313,6 +312,27 @@ def has_seed(call: partial[Any]) -> bool:
     return any(argument is not None for argument in (*call.args, *call.keywords.values()))
 
 
+def _uuid(draw: random.Random, real: Any) -> Any:
+    return type(real)(int=draw.getrandbits(128), version=real.version)
+
+
+def _uuid8(draw: random.Random, call: partial[Any]) -> Any:
+    """Make a call of `uuid8`, and draw only the blocks that it leaves to chance."""
+    blocks = dict(zip(_UUID8_BITS, call.args, strict=False)) | call.keywords
+    for name, bits in _UUID8_BITS.items():
+        if blocks.get(name) is None:
+            blocks[name] = draw.getrandbits(bits)
+    return call.func(**blocks)
+
+
 def convert_time(call: partial[Any], seconds: float) -> Any:
     """Make a call such as `time.ctime()` as if the clock read this time."""
     return call(time.localtime(seconds) if call.func.__name__ in ("asctime", "strftime") else seconds)
+
+
+def convert_date(call: partial[Any], seconds: float) -> Any:
+    """Make a call such as `datetime.now()` as if the clock read this time."""
+    cls: Any = call.func.__self__  # type: ignore[attr-defined]  # It is a class method.
+    if call.func.__name__ == "utcnow":
+        return cls.fromtimestamp(seconds, datetime.UTC).replace(tzinfo=None)
+    return cls.fromtimestamp(seconds, *call.args, **call.keywords)

@@ -3,8 +3,6 @@
 Some uses, such as reading `world.now` in a simulation, happen to work. The advice therefore only accompanies a failure.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from ds101.introspection.failed_code import Site, is_node, sites_in_handler

@@ -1,7 +1,5 @@
 """The combination of the checks that make up one property of a lab."""
 
-from __future__ import annotations
-
 from ds101.checks.result import CheckResult
 from ds101.verdict import Verdict
 

@@ -5,8 +5,6 @@ that unpacking a newer bundle over an older one also removes an override. In the
 reads them from the settings.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -41,7 +39,7 @@ def released_points(lab: str) -> Mapping[str, int]:
     """
     try:
         return dict(json.loads(FILE.read_bytes()).get(lab, {}))
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return {}
     except (OSError, ValueError, TypeError, AttributeError) as error:
         raise Mistake(f"Cannot read the course's points in {FILE} ({error}). Unpack the course again.") from None

@@ -1,7 +1,5 @@
 """The rules that recognize a malformed message. They change explanations, and never a verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

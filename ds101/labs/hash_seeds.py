@@ -4,8 +4,6 @@ The model checker's `perturbed_hashes` would not do. It only inverts the bits, w
 depend on the process, so a counterexample could not be replayed.
 """
 
-from __future__ import annotations
-
 import builtins
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`LabSystem`, the part of the system model that all built-in labs have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 Such a request has the fields `client` and `number`. In a workload, the number may be `NEXT` or `AGAIN`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -39,7 +37,7 @@ def with_number(request: Any, exchanges: Sequence[tuple[Any, Any]], is_final: Is
     return last
 
 
-def request_with_retries(world: World, nodes: Sequence[str], request: Any, is_final: IsFinal) -> tuple[str, Any]:
+def request_with_retries(world: "World", nodes: Sequence[str], request: Any, is_final: IsFinal) -> tuple[str, Any]:
     """Send a request to each node in turn until one gives a final reply, and return that node's name and the reply.
 
     Raises:

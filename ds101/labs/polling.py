@@ -1,7 +1,5 @@
 """Measure how much of a check goes to a solution's steady timers, and suggest a better period if it polls."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -117,11 +115,8 @@ _usage: ContextVar[TimerUsage | None] = ContextVar("timer_usage", default=None)
 @contextmanager
 def measuring_timers(usage: TimerUsage) -> Iterator[None]:
     """Add the load of each step and simulated trial in the block to `usage`, even if it is interrupted."""
-    token = _usage.set(usage)
-    try:
+    with _usage.set(usage):
         yield
-    finally:
-        _usage.reset(token)
 
 
 def report_load(measure: Callable[[], TimerLoad]) -> None:

@@ -5,8 +5,6 @@ answer from their own dict are always available. A lab therefore lists, in `Lab.
 each task does. A property that no run breaks is inconclusive unless its trials have shown all of that evidence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
@@ -27,8 +25,8 @@ class RequiredEvidence:
     """
 
     missing: str
-    is_shown: Callable[[Run], bool]
-    applies_to: Callable[[Run], bool] = lambda _: True
+    is_shown: "Callable[[Run], bool]"
+    applies_to: "Callable[[Run], bool]" = lambda _: True
 
 
 class ReadBack(NamedTuple):
@@ -46,7 +44,7 @@ class ReadBack(NamedTuple):
 ValuesOf = Callable[["Operation"], Iterable[Hashable]]
 
 
-def values_read_back(history: History, written: ValuesOf, returned: ValuesOf) -> Iterator[ReadBack]:
+def values_read_back(history: "History", written: ValuesOf, returned: ValuesOf) -> Iterator[ReadBack]:
     """Yield each value that one operation returned and that another had written.
 
     Args:
@@ -65,11 +63,11 @@ def values_read_back(history: History, written: ValuesOf, returned: ValuesOf) ->
                 yield ReadBack(value, is_remote=operation.node not in writers[value])
 
 
-def has_read_back_two_values(history: History, written: ValuesOf, returned: ValuesOf) -> bool:
+def has_read_back_two_values(history: "History", written: ValuesOf, returned: ValuesOf) -> bool:
     """Return whether two different values were read back. A constant reply can match one written value by chance."""
     return len({read.value for read in values_read_back(history, written, returned)}) >= 2
 
 
-def nodes_that_stored(run: Run) -> set[str]:
+def nodes_that_stored(run: "Run") -> set[str]:
     """Return the nodes that wrote to their storage. Only a simulated run records this."""
     return {node for node, site in run.crash_sites if site.follows_write}

@@ -4,8 +4,6 @@ Where the network may duplicate messages, no receiver can tell such a copy from 
 rule therefore judges only the original.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 

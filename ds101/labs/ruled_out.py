@@ -4,8 +4,6 @@ A solution that uses one loses points because the lab's checks cannot follow it,
 standard property that those checks stand for. Its report therefore names the lab's rule, once, as the cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -15,14 +13,14 @@ from ds101.checks.result import CheckResult, Requirement
 
 if TYPE_CHECKING:
     from ds101.trials import Run
-    from ds101.trials.fault_timeline import Span
+    from ds101.trials.faults.fault_timeline import Span
 
 
 class Sighting(NamedTuple):
     """A use of a technique: a description of what a node did, and the part of the run that shows it."""
 
     headline: str
-    span: Span
+    span: "Span"
 
 
 @dataclass(frozen=True)
@@ -41,7 +39,7 @@ class RuledOut(Requirement):
     """
 
     symptoms: tuple[Requirement, ...] = field(default=(), kw_only=True, compare=False, repr=False)
-    find: Callable[[Run], Sighting | None] = field(default=lambda _: None, kw_only=True, compare=False, repr=False)
+    find: "Callable[[Run], Sighting | None]" = field(default=lambda _: None, kw_only=True, compare=False, repr=False)
 
     def explains(self, result: CheckResult) -> bool:
         """Return whether a result names one of the symptoms. A lab may have adapted the symptom's hint to a task."""
@@ -53,7 +51,7 @@ def ruled_out_in(result: CheckResult) -> RuledOut | None:
     return result.rule if isinstance(result.rule, RuledOut) else None
 
 
-def attributed(result: CheckResult, run: Run, rules: Iterable[RuledOut]) -> CheckResult:
+def attributed(result: CheckResult, run: "Run", rules: Iterable[RuledOut]) -> CheckResult:
     """Replace a violation with the use of a technique that explains it, if the run shows one. The verdict stays."""
     for rule in rules:
         with suppress(Exception):  # A solution can have any design, and only the explanation depends on this.

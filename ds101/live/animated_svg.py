@@ -11,8 +11,6 @@ The nodes are arranged in a circle with the first at the top, and the animation 
 system's reduced-motion setting sees the states of the nodes, but not the messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from html import escape
 from itertools import combinations

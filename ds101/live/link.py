@@ -1,7 +1,5 @@
 """The channel between a page and its kernel. It runs over a Jupyter widget unless another transport is installed."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol

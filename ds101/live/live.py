@@ -24,8 +24,6 @@ world.wait(0.020806346673452936)
 world.crash('n2')
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The animated replay that `trace.play()` returns, with a static diagram as its fallback."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

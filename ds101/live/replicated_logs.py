@@ -12,8 +12,6 @@ attributes do not matter. A leader's entry then appears when it is first sent, a
 Replica(role='leader', term=2, committed=0, entries=((2, 'no-op'),), omitted=0)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeGuard

@@ -9,8 +9,6 @@ well-known role, or it is a flag for such a role.
 ('', '', '')
 """
 
-from __future__ import annotations
-
 import re
 
 ROLES = "leader|leading|primary|master|coordinator|sequencer|head|tail|owner|holder|elected"

@@ -10,8 +10,6 @@ world.crash('n2')
 world.heal()
 """
 
-from __future__ import annotations
-
 from functools import partial
 from inspect import signature
 from math import ceil

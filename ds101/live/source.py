@@ -3,8 +3,6 @@
 `ds101.simulation.live_source` and `ds101.cluster.live_source` implement it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol

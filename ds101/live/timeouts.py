@@ -4,8 +4,6 @@ A trace does not say how long a timer was set for. The arc therefore shows the t
 fraction of the longest time that such a timer has taken to fire.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from typing import Any
 

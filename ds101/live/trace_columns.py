@@ -11,8 +11,6 @@ This form is called a *tape*.
 ([1000, 500], [0, 1], ['Ping'])
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The default transport between a page and its kernel: an invisible Jupyter widget."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any

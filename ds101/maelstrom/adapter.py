@@ -1,7 +1,5 @@
 """The process of a node that is an external program. It starts the program, initializes it and relays its messages."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Callable
@@ -97,7 +95,8 @@ class ProgramProcess(TranslatingProcess):
             append_to_log(self._log, b"[ds101: the node was restarted]\n")
         try:
             own_descendants()  # This adds a variable to the environment.
-            environment = {**os.environ, "DS101_NODE_FOLDER": str(self._folder)}
+            # In a notebook, Jupyter's FORCE_COLOR would put escape sequences into a Python program's tracebacks.
+            environment = {**os.environ, "DS101_NODE_FOLDER": str(self._folder), "PYTHON_COLORS": "0"}
             self._program = PipedProgram(launch.command, launch.directory, environment)
         except (OSError, LaunchError) as error:
             self.fail(f"could not start {launch.command[0]} ({error}). Check that it runs in a terminal.")

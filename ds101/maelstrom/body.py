@@ -5,8 +5,6 @@
 ('read_ok', 3, None)
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The Gossip Glomers challenges: their official settings, and the limits that they state."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The clients of a test, which send a workload's requests and record what became of them."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections import deque
@@ -189,7 +187,7 @@ class Clients:
         if oldest is not None:
             deadline = oldest.operation.began + self._settings.timeout
             if deadline <= self.now():
-                oldest.give_up()
+                oldest.give_up()  # Its outcome is unknown, and no client sees a later reply, so no check needs one.
                 self._complete(oldest)
                 return
             until = min(until, deadline)

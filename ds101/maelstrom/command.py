@@ -3,8 +3,6 @@
 As with `ds101 judge`, exit code 1 always means that the program under test is at fault.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Sequence
@@ -15,7 +13,7 @@ from typing import Any
 
 import typer
 
-from ds101.checks.files.judge_command import BAD_INPUT, EXIT_CODES, print_error, print_report
+from ds101.checks.files.judge_command import BAD_INPUT, EXIT_CODES, print_error, print_report, write_output
 from ds101.checks.render import VERDICT_SYMBOLS
 from ds101.errors import Ds101Error, Mistake
 from ds101.maelstrom.challenges import runs_of, with_limits
@@ -26,7 +24,7 @@ from ds101.maelstrom.options import parser, serve_parser
 from ds101.maelstrom.report import html_report, text_report
 from ds101.maelstrom.runner import new_folder, run_test
 from ds101.maelstrom.settings import Settings
-from ds101.maelstrom.store import HISTORY, REPORT, latest_report, point_latest_to, write_file
+from ds101.maelstrom.store import HISTORY, REPORT, latest_report, point_latest_to
 from ds101.text import counted
 from ds101.verdict import Verdict
 
@@ -152,9 +150,9 @@ def _run(settings: Settings, output: Path) -> Verdict:
     if messages := "\n".join(message_lines(run)):
         print_report(messages)
     print_report(f"\n{text_report(run)}")
-    write_file(folder / REPORT, html_report(run))
     for name, text in history_files(run).items():
-        write_file(folder / name, text)
+        write_output(folder / name, text)
+    write_output(folder / REPORT, html_report(run))  # It comes last, because a run that has one counts as complete.
     print_report(f"History: {folder / HISTORY}")
     for command in judge_commands(run, folder / HISTORY):
         print_report(f"Check it again with: {command}")

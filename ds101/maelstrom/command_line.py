@@ -1,7 +1,5 @@
 """The command that repeats a test, which is the inverse of parsing the options."""
 
-from __future__ import annotations
-
 from ds101.maelstrom.settings import FREE_FIELDS, Settings
 from ds101.output.console import shell_command
 

@@ -1,7 +1,5 @@
 """The engine of a `Cluster` whose nodes are external programs and services."""
 
-from __future__ import annotations
-
 import itertools
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Exact message counts. The trace is bounded and loses events in a crash, so each node counts in a mapped file."""
 
-from __future__ import annotations
-
 import mmap
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The file that keeps the end of a program's standard error, across crashes and restarts."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

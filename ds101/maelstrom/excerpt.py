@@ -1,7 +1,5 @@
 """The part of a long trace that explains a failure, with few enough lanes and messages to read as a diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations, takewhile
@@ -30,6 +28,8 @@ MAX_OPERATIONS = 6
 MAX_NODES = 4  # The nodes of the operations get a lane even if there are more.
 MAX_MESSAGES = 14  # between nodes
 MAX_FAULTS = 4
+MAX_ROUTES = 2  # for each operation
+MAX_VALUES = 2  # in a label whose list is too long to show
 DISCARDED = "It keeps only the most recent events, so use a lower --time-limit or --rate to see these messages."
 
 
@@ -43,7 +43,7 @@ def excerpt(trace: Trace, operations: Sequence[Operation]) -> tuple[Trace, list[
     notes = []
     if len(chosen) > MAX_OPERATIONS:
         notes.append(f"The diagram has room for {MAX_OPERATIONS} of the {len(chosen):,} operations.")
-        del chosen[MAX_OPERATIONS // 2 : -MAX_OPERATIONS // 2]
+        del chosen[MAX_OPERATIONS // 2 : -MAX_OPERATIONS // 2]  # This keeps the earliest and the latest.
     transfers = transfers_in(trace)
     calls = [call for operation in chosen if (call := traced_call(operation, trace, transfers))]
     if missing := len(chosen) - len(calls):
@@ -70,6 +70,7 @@ def excerpt(trace: Trace, operations: Sequence[Operation]) -> tuple[Trace, list[
 
 
 def _is_internal(transfer: Transfer) -> bool:
+    """Return whether a message is between two nodes. The address of a client's call has a suffix, as in `c1.7`."""
     return all(base_name(address) == address for address in (transfer.send.src, transfer.send.dst))
 
 
@@ -80,7 +81,7 @@ def _ranked(
     nodes = {operation.node for operation in operations}
     essential: list[Transfer] = []
     further: list[Transfer] = []
-    spread = []
+    spread = []  # the operations whose values appear in some message
     for operation in operations:
         carrying = carriers(operation, transfers)
         if not carrying:
@@ -89,7 +90,7 @@ def _ranked(
         observers = nodes - {operation.node}
         incoming = [transfer for transfer in carrying if transfer.send.dst in observers]
         lost = [transfer for transfer in carrying if not transfer.is_delivered]
-        for transfer in (incoming or lost)[:2]:
+        for transfer in (incoming or lost)[:MAX_ROUTES]:
             essential += _route(transfer, operation.node, carrying)
         further += incoming
         if not incoming and not lost:  # The value went elsewhere, for example to a service.
@@ -99,7 +100,7 @@ def _ranked(
         if call.operation not in spread and not reads_a_set:
             essential += during(call, transfers)
     for earlier, later in combinations(operations, 2):
-        if written_values(earlier) and earlier not in spread:
+        if written_values(earlier) and earlier not in spread:  # The write may have traveled in another form.
             further += last_contact(earlier, later, transfers)
     return list(dict.fromkeys([*essential, *further]))
 
@@ -139,7 +140,7 @@ def _labeled(event: Event, values: Collection[Any]) -> Event:
             fields[name] = _Verbatim(", ".join(" ".join(map(str, item)) for item in items))  # as in a finding's steps
         elif isinstance(items, list) and len(items) > MAX_ITEMS:
             present = [item for item in items if isinstance(item, int | str) and item in values]
-            fields[name] = [_Verbatim("…"), *present[:2], _Verbatim("…")] if present else items
+            fields[name] = [_Verbatim("…"), *present[:MAX_VALUES], _Verbatim("…")] if present else items
     return replace(event, body=fields)
 
 
@@ -164,7 +165,7 @@ class _Verbatim:
 def _missing_values(call: TracedCall, operations: Sequence[Operation]) -> Iterator[Event]:
     """Yield a remark if a read of a set lacks a value that another operation added, which its label cannot show."""
     read, outcome = call.operation, call.events[-1]
-    if read.outcome != "ok" or read.request.fields:
+    if read.outcome != "ok" or read.request.fields:  # A request to read a set has no fields.
         return
     added = [
         other.request[name] for other in operations for name in ("message", "element") if name in other.request.fields
@@ -183,7 +184,7 @@ def _faults(trace: Trace, nodes: Collection[str], shown: Sequence[Event]) -> lis
     visible = {*nodes, *(node for drop in drops for node in (drop.src, drop.dst))}
     # A crash erases state, so it matters anywhere between two operations, or before an operation that stands alone.
     since = min(times) if sum(event.kind == "invoke" for event in shown) > 1 else -inf
-    unexplained = drops
+    unexplained = drops  # Each drop is attributed to the first partition that can have caused it.
     relevant = []
     until = max(times)
     for fault in fault_intervals(takewhile(lambda event: event.at <= until, trace)):
@@ -197,10 +198,13 @@ def _faults(trace: Trace, nodes: Collection[str], shown: Sequence[Event]) -> lis
             unexplained = [drop for drop in unexplained if drop not in caused]
             # The trace records a partition once all nodes have applied it, which may be after its first drop.
             began = min([began, *(nextafter(sent_at[drop.id], -inf) for drop in caused if drop.at < began)])
-            if caused or (covers_an_event and len(sides) > 1 and not drops):
+            divides_the_lanes = covers_an_event and len(sides) > 1
+            if caused or (divides_the_lanes and not drops):  # If drops are shown, only their partitions are.
                 relevant.append(replace(fault, begin=replace(first, at=began, body={**first.body, "sides": sides})))
-        elif first.node in nodes and (covers_an_event or (first.kind == "crash" and began >= since)):
-            relevant.append(fault)
+        elif first.node in nodes:
+            erases_state = first.kind == "crash" and began >= since
+            if covers_an_event or erases_state:
+                relevant.append(fault)
     # The crash of a paused node belongs to two faults, but must be drawn only once.
     by_id = {event.id: event for fault in relevant[:MAX_FAULTS] for event in (fault.begin, fault.end) if event}
     return list(by_id.values())

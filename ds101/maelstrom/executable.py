@@ -1,7 +1,5 @@
 """The checks on a program's command, which explain why it cannot start before any process is created."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Whether the faults of a test occurred, and whether any request could have noticed them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.checks.result import holds, inconclusive

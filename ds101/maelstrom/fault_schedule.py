@@ -1,7 +1,5 @@
 """When the faults of a test begin, how long they last, and which links a partition cuts."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from random import Random

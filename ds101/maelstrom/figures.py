@@ -1,7 +1,5 @@
 """The measurements of a test as numbers, for limits such as those of the Gossip Glomers challenges."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The final phase of a test, in which the nodes recover and are read. A slow machine must not make it fail."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 

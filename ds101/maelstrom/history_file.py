@@ -1,7 +1,5 @@
 """The history of a test in Jepsen's EDN format, and the `ds101 judge` commands that check it again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The latency that a test asks for, and how much later than that the messages really arrived."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

@@ -5,8 +5,6 @@ are read. No single symptom is reliable. For example, a thread that mostly sleep
 nodes are starved. So this module considers the CPU time, the delay of requests and the delay of messages.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from bisect import bisect_right
@@ -93,7 +91,7 @@ class CpuUsage:
 
 
 def _cores() -> int:
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return os.process_cpu_count() or 1
 
 
 def wait_for_recovery(world: World, seconds: Seconds, limit: Seconds) -> Seconds:

@@ -1,7 +1,5 @@
 """The output of `--log-stderr`, `--log-net-send` and `--log-net-recv`."""
 
-from __future__ import annotations
-
 import json
 import os
 import threading

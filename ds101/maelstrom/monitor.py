@@ -4,8 +4,6 @@ Time is counted in ticks rather than read from a clock, so that a pause does not
 working or waiting for a CPU count only toward a much longer limit, which allows for a JVM on a busy machine.
 """
 
-from __future__ import annotations
-
 import asyncio
 import signal
 from collections.abc import Callable

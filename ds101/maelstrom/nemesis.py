@@ -1,7 +1,5 @@
 """The nemesis, which injects partitions, crashes and pauses, one fault at a time."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The syntax of the options' values, and the checks on combinations of options."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 
@@ -81,6 +79,17 @@ def official_settings(settings: Settings, given: Collection[str]) -> Settings:
     return runs[0]
 
 
+def check_coverage(settings: Settings, given: Collection[str]) -> None:
+    """Raise `Mistake` if the test could pass without the nodes or the faults that its options ask for."""
+    if "nemesis_interval" in given and not runs_of(settings)[-1].nemesis:
+        raise Mistake("--nemesis-interval alone injects no faults. Add --nemesis, as in --nemesis partition.")
+    if settings.concurrency < settings.node_count:
+        raise Mistake(
+            f"--concurrency {settings.concurrency} leaves some of the {settings.node_count} nodes without a client, "
+            "so they would not be tested. Use --concurrency 1n or more, or lower --node-count."
+        )
+
+
 def unused_options(settings: Settings, given: Collection[str]) -> list[str]:
     """Return a warning for each given option that has no effect, or not its full effect."""
     warnings = [
@@ -88,12 +97,8 @@ def unused_options(settings: Settings, given: Collection[str]) -> list[str]:
         for name, workloads in USED_BY.items()
         if name in given and settings.workload not in workloads
     ]
-    if "nemesis_interval" in given and not runs_of(settings)[-1].nemesis:
-        warnings.append("--nemesis-interval has no effect without --nemesis.")
     if "latency_distribution" in given and not settings.latency:
         warnings.append("--latency-dist has no effect without --latency.")
     if "node_names" in given and not settings.node_names:
         warnings.append("--nodes has no effect, because --node-count overrides it, as in Maelstrom.")
-    if settings.concurrency < settings.node_count:
-        warnings.append("--concurrency is lower than --node-count, so some nodes have no client.")
     return warnings

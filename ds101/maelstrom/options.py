@@ -1,7 +1,5 @@
 """The options of `ds101 maelstrom test`, which have Maelstrom's names, syntax and defaults."""
 
-from __future__ import annotations
-
 import math
 import secrets
 from pathlib import Path
@@ -14,6 +12,7 @@ from ds101.maelstrom.challenges import CHALLENGES
 from ds101.maelstrom.command_line import flag_of
 from ds101.maelstrom.nemesis import KINDS
 from ds101.maelstrom.option_values import (
+    check_coverage,
     choice,
     choices,
     official_settings,
@@ -134,7 +133,7 @@ def parse(
         node_count = len(names)
     elif challenge:
         node_count = CHALLENGES[challenge].runs[0]["node_count"]  # A concurrency of 2n refers to it.
-    values = context.params | {
+    values: dict[str, Any] = context.params | {
         "node_count": node_count,
         "concurrency": parse_concurrency(concurrency, node_count),
         "availability": None if availability is None else parse_availability(availability),
@@ -173,6 +172,7 @@ def parse(
     )
     if challenge:
         settings = official_settings(settings, given)
+    check_coverage(settings, given)
     return settings, Path(output), unused_options(settings, given)
 
 

@@ -3,8 +3,6 @@
 On Windows, the event loop can wait only for sockets. There, a thread copies each pipe to or from a socket.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import subprocess

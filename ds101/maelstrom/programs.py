@@ -1,7 +1,5 @@
 """`program`, which turns an external program into a node class for a `Cluster`, and access to the program's files."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

@@ -7,8 +7,6 @@ r"""The lines that a program writes to its standard output, and the explanations
 [{'type': 'read_ok'}]
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
@@ -123,7 +121,7 @@ def text_after_object(line: bytes | bytearray) -> str | None:
     try:
         text = line.decode().strip()
         value, end = json.JSONDecoder().raw_decode(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return text[end:].strip() if isinstance(value, dict) else None
 

@@ -4,8 +4,6 @@ A program's threads hide which message caused which, so this is a heuristic. A m
 carries the operation's key and value, or if the operation's node exchanged it while the client was waiting.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Sequence

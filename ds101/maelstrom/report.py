@@ -4,8 +4,6 @@ Any text here may come from the program under test, so all of it is shortened, s
 the page, escaped.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The record of a finished test, from which the reports are made."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """`run_test`, which starts the nodes, runs a workload with its faults, and collects the findings."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterable, Sequence

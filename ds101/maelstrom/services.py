@@ -9,8 +9,6 @@ write_ok()
 [None, None, None]
 """
 
-from __future__ import annotations
-
 import json
 from abc import ABC, abstractmethod
 from collections import defaultdict, deque

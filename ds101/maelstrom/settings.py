@@ -1,7 +1,5 @@
 """The settings of a test. The names and defaults are those of Maelstrom's command line."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ds101.units import Seconds

@@ -1,7 +1,5 @@
 """The figures of a test, and the check that each kind of request succeeded at all."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The output folder: the files of each run, and `latest`, which points to the newest one."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 
@@ -12,14 +10,6 @@ HISTORY = "history.edn"
 FINAL_READS = "final-reads.edn"
 LATEST = "latest"
 POINTER_HEADING = b"The latest run of ds101 maelstrom test is in this folder:\n"
-
-
-def write_file(path: Path, text: str) -> None:
-    """Write one of a run's files, or raise `Mistake`."""
-    try:
-        path.write_text(text, encoding="utf-8", errors="replace")
-    except OSError as error:
-        raise Mistake(f"Cannot write {path}: {error.strerror}.") from None
 
 
 def point_latest_to(folder: Path) -> str | None:

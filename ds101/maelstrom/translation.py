@@ -5,8 +5,6 @@ another name, for example to forward a client's request. Faults then apply to th
 the claimed one in an additional field of its body.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Callable
 from pathlib import Path
@@ -106,7 +104,7 @@ class TranslatingProcess(NodeProcess):
 class ServiceProcess(TranslatingProcess):
     """The process of one of Maelstrom's services, such as lin-kv."""
 
-    def __init__(self, new_service: Callable[[Random], Service], *arguments: Any) -> None:
+    def __init__(self, new_service: "Callable[[Random], Service]", *arguments: Any) -> None:
         super().__init__(*arguments)
         self._service = new_service(self.random)
 

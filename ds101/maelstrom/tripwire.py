@@ -6,8 +6,6 @@ before the writer's system call returns. The signal is SIGSTOP instead of SIGKIL
 another message or only part of a line. On other systems, the program runs until the adapter has read the reply.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import select

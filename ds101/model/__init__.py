@@ -7,6 +7,7 @@
 - student_state.py     the attributes and storage keys that a student sees, without those of a lab
 - constants.py         the globals and class attributes that a node must not change
 - shared_attributes.py the rule that two attributes must not be the same container
+- size_limits.py       the limits on the size of a solution's data during a check
 - encoding_cache.py    reusing the bytes of a large immutable value that is stored again
 - frozen.py            read-only lists, dicts and sets
 - loaded_values.py     the error for changing a value that was read from storage
@@ -15,6 +16,7 @@
 - field_codecs.py      validation and JSON encoding of message fields
 - codec_base.py        `FieldCodec`, which field_codecs.py builds for each annotation
 - unions.py            the encoding of union types
+- mode.py              `Mode`, every difference between a lab's runs and the library's
 - known_names.py       checks for node, client and type names in queries and fault rules
 - arguments.py         checks for times, functions and options
 - attribute_names.py   the attributes that a node's code can set

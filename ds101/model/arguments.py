@@ -6,8 +6,7 @@ Traceback (most recent call last):
 ds101.errors.Mistake: timeout=nan is not valid. Use a number of seconds.
 """
 
-from __future__ import annotations
-
+from annotationlib import Format
 from collections.abc import Callable, Iterable
 from inspect import signature
 from math import isnan
@@ -40,7 +39,7 @@ def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
         if code.co_argcount == count and not code.co_kwonlyargcount:
             return True
     try:
-        signature(function, follow_wrapped=False).bind(*range(count))
+        signature(function, follow_wrapped=False, annotation_format=Format.STRING).bind(*range(count))
     except TypeError:
         return False
     except ValueError:  # Some built-in functions have no signature.
@@ -50,7 +49,7 @@ def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
 
 def check_options(options: Iterable[str], function: Callable[..., Any]) -> None:
     """Raise `Mistake` for an option that is not a keyword-only parameter of a function that draws a trace."""
-    parameters = signature(function).parameters.values()
+    parameters = signature(function, annotation_format=Format.STRING).parameters.values()
     known = [parameter.name for parameter in parameters if parameter.kind is parameter.KEYWORD_ONLY]
     for option in options:
         if option not in known:

@@ -3,41 +3,18 @@
 Invariants read attributes with `.get`, because a node that is down has none. That would hide a misspelled name.
 """
 
-from __future__ import annotations
-
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
-from contextvars import ContextVar
+from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from types import CodeType
 from typing import Any
 
 from ds101.introspection.bytecode import nested_code, stored_attributes
-from ds101.introspection.code_transfer import code_in, walk
+from ds101.introspection.code_transfer import NOT_WALKED, code_in, walk
 from ds101.model.known_names import unknown_name
+from ds101.model.mode import current_mode
 from ds101.model.node import Node
 
 _REFLECTION = {"setattr", "vars", "__dict__", "__setattr__", "exec"}  # Ways to set an attribute with a computed name.
-_unused_names_allowed = ContextVar("unused_names_allowed", default=False)
-
-
-@contextmanager
-def allowing_unused_names() -> Iterator[None]:
-    """Accept attributes, storage keys and message types that the nodes never use.
-
-    A lab's properties are written for every possible solution. A solution may legitimately never set an attribute that
-    a property reads, and the attributes of a sandboxed solution cannot be found by reading its code.
-    """
-    token = _unused_names_allowed.set(True)
-    try:
-        yield
-    finally:
-        _unused_names_allowed.reset(token)
-
-
-def unused_names_allowed() -> bool:
-    """Return whether the caller is inside `allowing_unused_names`."""
-    return _unused_names_allowed.get()
 
 
 class AttributeNames:
@@ -49,7 +26,8 @@ class AttributeNames:
     @cached_property
     def _members(self) -> list[Any]:
         # Listed separately because `walk` does not look inside the classes of installed packages.
-        return [*self._bases, *(member for base in self._bases for member in vars(base).values())]
+        members = (item for base in self._bases for item in vars(base).items())
+        return [*self._bases, *(member for name, member in members if name not in NOT_WALKED)]
 
     @cached_property
     def _code(self) -> list[CodeType]:
@@ -76,7 +54,7 @@ class AttributeNames:
 
     def check(self, name: object) -> None:
         """Raise `Mistake` if no node can ever have this attribute."""
-        if not unused_names_allowed() and name not in self.assigned and self.complete:
+        if current_mode().checks_names and name not in self.assigned and self.complete:
             raise unknown_name("node attribute", name, self.assigned)
 
 
@@ -97,7 +75,7 @@ class ReportingDict(dict[str, Any]):
         raise KeyError(key)
 
     def get(self, key: str, default: Any = None) -> Any:
-        return self[key] if key in self else default  # noqa: SIM401
+        return self[key] if key in self else default
 
     def __reduce__(self) -> Any:
         return dict, (dict(self),)

@@ -1,7 +1,5 @@
 """`FieldCodec`, which validates, encodes and decodes the values of one type annotation."""
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

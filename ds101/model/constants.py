@@ -18,8 +18,6 @@ Assign `self.LIMITS = ...` when the node starts.
 {'retries': 3}
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from copy import copy, deepcopy
@@ -28,7 +26,7 @@ from typing import Any, NamedTuple
 
 from ds101.errors import Crash, Mistake
 from ds101.introspection.code_transfer import Reference
-from ds101.introspection.state import IMMUTABLE, MUTABLE, has_identity
+from ds101.introspection.state import IMMUTABLE, MUTABLE, frozendict, has_identity
 from ds101.model.frozen import FrozenDict, FrozenList, freeze, is_frozen
 from ds101.model.node import Node
 
@@ -121,7 +119,7 @@ def _copy(value: Any) -> Any:
     """Return an equal copy. `deepcopy` alone would not do, because some objects equal only themselves."""
     if type(value) in IMMUTABLE or has_identity(value):
         return value
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         return {key: _copy(item) for key, item in value.items()}
     for sequence in (list, tuple, deque):
         if isinstance(value, sequence):

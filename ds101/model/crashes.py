@@ -7,8 +7,6 @@ That name is not enough, since a student can call any class `NotYet`. No code pa
 n1 crashed with KeyError: 'x'.
 """
 
-from __future__ import annotations
-
 import builtins
 from collections.abc import Iterable
 

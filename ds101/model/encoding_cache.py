@@ -4,8 +4,6 @@ A common design stores its term, its vote and its whole log in every handler, al
 them. Encoding the log each time can take most of a long run, such as one in which a leader keeps retrying.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from operator import is_

@@ -10,26 +10,24 @@ of a built-in collection, such as a `Counter` in a `dict` field, arrives as the 
 (['a', 'b'], True, False)
 """
 
-from __future__ import annotations
-
 import base64
 import math
-import types
 from collections.abc import Callable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from enum import Enum, Flag
 from operator import call
-from typing import Any, Literal, NewType, Union, cast, get_args, get_origin
+from typing import Any, Literal, NewType, TypeAliasType, TypeVar, Union, cast, get_args, get_origin
 
 import msgspec
 
 from ds101.errors import Mistake
 from ds101.introspection.records import field_types, is_record, rebuilder
+from ds101.introspection.state import frozendict
 from ds101.model import untyped_values
 from ds101.model.codec_base import DecodeError, FieldCodec, Part, array_in, deferred, identity, mismatch, object_in
 from ds101.model.unions import bare_union, union_codec
 
-__all__ = ["DecodeError", "FieldCodec", "codec_of", "field_types"]
+__all__ = ["INT_LIMIT", "DecodeError", "FieldCodec", "codec_of", "field_types"]
 
 SCALARS: tuple[type, ...] = (type(None), bool, int, float, str)
 SUPPORTED_TYPES = (
@@ -51,8 +49,8 @@ def codec_of(annotation: Any, aliases: tuple[Any, ...] = ()) -> FieldCodec:
         return codec_of(annotation.__supertype__, aliases)
     if annotation in aliases:
         return deferred(annotation.__name__, lambda: codec_of(annotation))
-    if hasattr(annotation, "__value__"):
-        return codec_of(annotation.__value__, (*aliases, annotation))
+    if isinstance(origin or annotation, TypeAliasType):
+        return codec_of(_value_of_alias(annotation), (*aliases, annotation))
     if annotation is None or annotation in SCALARS:
         return _scalar(type(None) if annotation is None else annotation)
     if annotation is Any or annotation is object:
@@ -63,14 +61,14 @@ def codec_of(annotation: Any, aliases: tuple[Any, ...] = ()) -> FieldCodec:
     if origin is Literal:
         return _literal(name, arguments)
     container = origin or annotation
-    if container in (Union, types.UnionType, dict, Mapping, *_BUILT_AS):
+    if container in (Union, dict, frozendict, Mapping, *_BUILT_AS):
         parts = [codec_of(argument, aliases) for argument in arguments if argument not in (..., ())]
-        if origin in (Union, types.UnionType):
+        if origin is Union:
             return union_codec(name, parts, arguments)
         if container is tuple and arguments and arguments[-1] is not Ellipsis:
             return _fixed_tuple(name, parts)
-        if container in (dict, Mapping) and len(parts) in (0, 2):
-            return _dict(name, *(parts or (_scalar(str), _anything)))
+        if container in (dict, frozendict, Mapping) and len(parts) in (0, 2):
+            return _dict(name, container, *(parts or (_scalar(str), _anything)))
         if container in _BUILT_AS:
             built_as = _BUILT_AS[container]
             element = parts[0] if parts else _anything
@@ -78,6 +76,18 @@ def codec_of(annotation: Any, aliases: tuple[Any, ...] = ()) -> FieldCodec:
     if isinstance(annotation, type):
         return _class(annotation)
     raise Mistake(f"A message field can't have the type {name}. Use {SUPPORTED_TYPES}.")
+
+
+def _value_of_alias(alias: Any) -> Any:
+    """Return the type that an alias stands for, with the arguments of a generic one in place of its parameters."""
+    value = alias.__value__
+    # An alias that has been pickled has other parameter objects than its value, so they are matched by name.
+    names = (parameter.__name__ for parameter in alias.__type_params__)
+    arguments = dict(zip(names, get_args(alias), strict=False))
+    if isinstance(value, TypeVar):
+        return arguments.get(value.__name__, Any)
+    parameters = getattr(value, "__parameters__", ()) if alias.__type_params__ else ()
+    return value[tuple(arguments.get(parameter.__name__, Any) for parameter in parameters)] if parameters else value
 
 
 def _scalar(scalar: type) -> FieldCodec:
@@ -124,7 +134,7 @@ def _is_scalar(value: Any) -> bool:
 
 
 def _untyped_parts(value: Any) -> list[Part]:
-    if isinstance(value, dict):
+    if isinstance(value, untyped_values.DICTS):
         keys = [(" (a key)", _anything, key) for key in value]
         return [*keys, *((f"[{key!r}]", _anything, item) for key, item in value.items())]
     if isinstance(value, set | frozenset):
@@ -148,7 +158,7 @@ _anything: FieldCodec = FieldCodec(
 def _from_base64(wire: Any) -> bytes:
     try:
         return base64.b64decode(wire, validate=True)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise mismatch(wire, "base64 string") from None
 
 
@@ -234,29 +244,37 @@ def _fixed_tuple(name: str, elements: Sequence[FieldCodec], cls: type[tuple[Any,
     return FieldCodec(name, accepts, encode, decode, parts=parts)
 
 
-def _dict(name: str, keys: FieldCodec, values: FieldCodec) -> FieldCodec:
+def _dict(name: str, container: type, keys: FieldCodec, values: FieldCodec) -> FieldCodec:
     """Return the codec of a dict: a JSON object if its keys are strings, and otherwise an array of pairs."""
     pairs = _array(name, list, _fixed_tuple("pair", [keys, values]))
+    accepted = untyped_values.DICTS if container is Mapping else (container,)
+    built_as = dict if container is Mapping else container
+
+    def has_shape(value: Any) -> bool:
+        return isinstance(value, accepted)
 
     def accepts(value: Any) -> bool:
-        return isinstance(value, dict) and all(map(keys.accepts, value)) and all(map(values.accepts, value.values()))
+        return has_shape(value) and all(map(keys.accepts, value)) and all(map(values.accepts, value.values()))
 
     def encode_object(value: Any) -> Any:
         return {key: values.encode(item) for key, item in value.items()}
 
     def decode_object(wire: Any) -> Any:
-        return {key: values.decode(item) for key, item in object_in(wire, name).items()}
+        decoded = {key: values.decode(item) for key, item in object_in(wire, name).items()}
+        return decoded if built_as is dict else built_as(decoded)
 
     def decode_pairs(wire: Any) -> Any:
         items = pairs.decode(wire)
         try:
-            return dict(items)
+            return built_as(items)
         except TypeError:  # A key is not hashable.
             raise mismatch(wire, name) from None
 
     def parts(value: Any) -> list[Part]:
-        return [(f"[{key!r}]", values, item) for key, item in value.items()] if isinstance(value, dict) else []
+        return [(f"[{key!r}]", values, item) for key, item in value.items()] if has_shape(value) else []
 
+    if keys.name == "str" and container is frozendict:
+        return FieldCodec(name, accepts, encode_object, decode_object, parts=parts)
     if keys.name == "str":
         encode = identity if values.plain else encode_object
         return FieldCodec(name, accepts, encode, decode_object, values.plain, parts=parts, untyped=values.untyped)

@@ -12,14 +12,13 @@ Traceback (most recent call last):
 ds101.errors.Mistake: The log can't be changed in place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum
+from operator import attrgetter
 from typing import Any, NoReturn
 
 from ds101.errors import Mistake
-from ds101.introspection.state import IMMUTABLE
+from ds101.introspection.state import IMMUTABLE, frozendict, sentinel
 from ds101.model.loaded_values import explain_refusal
 
 
@@ -53,7 +52,41 @@ FrozenSet = _frozen(
 )  # fmt: skip
 
 
-_IMMUTABLE_BASES = (type(None), bool, int, float, complex, str, bytes, range, Enum, type, frozenset, FrozenSet)
+class ReorderableFrozendict(frozendict):  # type: ignore[misc]  # Python 3.14 has no such base class.
+    """A frozendict that iterates in the order of an ordinary dict, which the model checker's probes can rearrange."""
+
+    def __init__(self, items: Any) -> None:
+        self.order = dict(items)
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        return frozendict(self.order).__reduce_ex__(protocol)
+
+    def __repr__(self) -> str:
+        return repr(frozendict(self.order))
+
+    __iter__ = property(attrgetter("order.__iter__"))
+    __reversed__ = property(attrgetter("order.__reversed__"))
+    keys = property(attrgetter("order.keys"))
+    values = property(attrgetter("order.values"))
+    items = property(attrgetter("order.items"))
+
+
+_FROZENDICTS = (frozendict, ReorderableFrozendict)
+_IMMUTABLE_BASES = (
+    type(None),
+    bool,
+    int,
+    float,
+    complex,
+    str,
+    bytes,
+    range,
+    Enum,
+    type,
+    frozenset,
+    FrozenSet,
+    sentinel,
+)
 
 
 def freeze(value: Any, reason: str) -> Any:
@@ -68,6 +101,8 @@ def freeze(value: Any, reason: str) -> Any:
         return _with_reason(FrozenSet(value), reason)
     if type(value) is tuple:
         return tuple(freeze(item, reason) for item in value)
+    if type(value) in _FROZENDICTS:
+        return type(value)({key: freeze(item, reason) for key, item in value.items()})
     if hasattr(type(value), "__ds101_value__"):
         return _frozen_message(value, reason)
     return value
@@ -84,7 +119,7 @@ def is_frozen(value: Any) -> bool:
     """Return whether the value is immutable at every level."""
     if type(value) in IMMUTABLE:
         return True
-    if isinstance(value, FrozenDict):
+    if isinstance(value, FrozenDict) or type(value) in _FROZENDICTS:
         return all(map(is_frozen, value.values()))
     if isinstance(value, FrozenList) or type(value) is tuple:
         return all(map(is_frozen, value))

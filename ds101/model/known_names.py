@@ -8,8 +8,6 @@ Traceback (most recent call last):
 ds101.errors.Mistake: There is no client 'adda'. Known names: ada. Check the spelling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -24,8 +22,9 @@ from ds101.model.messages import Message, Timer, with_subclasses
 NODE = "node"
 CLIENT = "client"
 PARTICIPANT = "node or client"
+EXACT_TYPE = "exact type"  # The role of a class in a query, which does not match its subclasses.
 MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
-_deferred: ContextVar[set[tuple[str, str]] | None] = ContextVar("deferred", default=None)
+_deferred: ContextVar[set[tuple[str, Any]] | None] = ContextVar("deferred", default=None)
 
 
 def unknown_name(category: str, name: object, known: Iterable[str]) -> Mistake:
@@ -65,11 +64,13 @@ class KnownNames:
 
     def check_exact_type(self, kind: object) -> None:
         """Raise `Mistake` for a class of which only subclasses have occurred, because they do not match it."""
-        if not isinstance(kind, type) or kind.__name__ in self.occurred or names_are_deferred():
+        if not isinstance(kind, type) or kind.__name__ in self.occurred:
             return
-        if subclasses := [cls.__name__ for cls in with_subclasses(kind) if cls.__name__ in self.occurred]:
+        if (deferred := _deferred.get()) is not None:  # Another run may have the class itself.
+            deferred.add((EXACT_TYPE, kind))
+        elif subclasses := [cls.__name__ for cls in with_subclasses(kind) if cls.__name__ in self.occurred]:
             raise Mistake(
-                f"{kind.__name__} matches nothing in this run, because subclasses do not match their base class. "
+                f"{kind.__name__} matches nothing, because subclasses do not match their base class. "
                 f"Use {listed(dict.fromkeys(subclasses))} instead."
             )
 
@@ -101,18 +102,15 @@ def names_are_deferred() -> bool:
 
 
 @contextmanager
-def deferring_unknown_names() -> Iterator[set[tuple[str, str]]]:
-    """Collect the roles and names of unknown nodes and clients instead of raising an error.
+def deferring_unknown_names() -> Iterator[set[tuple[str, Any]]]:
+    """Collect the roles and names of unknown nodes, clients and types instead of raising an error.
 
     A random or shrunken trial may lack a node or client that its check legitimately refers to.
     """
     enclosing = _deferred.get()
     deferred = set() if enclosing is None else enclosing
-    token = _deferred.set(deferred)
-    try:
+    with _deferred.set(deferred):
         yield deferred
-    finally:
-        _deferred.reset(token)
 
 
 def type_name(kind: Any, known: Collection[str], *, timers: bool = True) -> str:

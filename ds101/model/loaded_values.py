@@ -4,8 +4,6 @@ A read-only value records only its key. If it also recorded the line that read i
 states apart. That line is therefore looked up in the node's bytecode once the error has occurred.
 """
 
-from __future__ import annotations
-
 import linecache
 import sys
 from collections.abc import Iterator

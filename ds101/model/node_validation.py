@@ -1,7 +1,5 @@
 """Checks that catch errors in a node class when it is defined, before anything runs."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Sequence
 from functools import lru_cache

@@ -5,8 +5,6 @@
 attributes, and the runtime reviews the notes after the handler. A handler without such an assignment leaves none.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.errors import Mistake

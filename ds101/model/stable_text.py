@@ -10,8 +10,6 @@ A change is detected by comparing strings, so the text of a helper object must s
 `__repr__` leaves one out, the attributes are listed instead.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import deque
@@ -22,14 +20,14 @@ from random import Random
 from types import SimpleNamespace
 from typing import Any
 
-from ds101.introspection.state import IMMUTABLE, own_slots, sets_within
+from ds101.introspection.state import IMMUTABLE, frozendict, own_slots, sets_within
 from ds101.introspection.user_code import is_user_code
 from ds101.model.frozen import is_frozen
 from ds101.model.storage import Storage
 
 MAX_PARTS = 100_000  # The number of items and attributes of one value that are shown.
 MAX_DEPTH = 80  # Deeper parts, such as the tail of a linked list, would exceed Python's recursion limit.
-_COLLECTIONS = (dict, list, tuple, set, frozenset, deque)
+_COLLECTIONS = (dict, frozendict, list, tuple, set, frozenset, deque)
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
 # Requiring the closing angle bracket preserves user data such as "a write at 0x10".
 _END_OF_DEFAULT_REPR = re.compile(f"{_ADDRESS.pattern}>")

@@ -5,8 +5,6 @@ name decides. A lab's class can show one of its hidden names under a public one,
 `__ds101_shown_as__ = {"_suspected": "is_suspected"}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property, lru_cache
 from types import FunctionType
@@ -44,7 +42,8 @@ def is_own_code(file: str, module: str) -> bool:
     """Return whether the code in this file and module belongs to the protocol under test."""
     if module.startswith(LAB_PACKAGE):  # An instructor's own lab is outside the library's folder.
         return False
-    return is_user_code(file) or module.startswith("ds101.examples.")
+    is_generated = file.startswith("<string>")  # A message's `__init__` has no source to show.
+    return is_user_code(file) or (module.startswith("ds101.examples.") and not is_generated)
 
 
 def shown_attributes(node: Node) -> dict[str, Any]:

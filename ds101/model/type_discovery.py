@@ -1,7 +1,5 @@
 """Finding the message types and sentinels that a node uses, by following its handlers, code and message fields."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from types import FunctionType, ModuleType
@@ -43,7 +41,7 @@ def types_among(reached: Iterable[Reference]) -> TypeRegistry:
                 _add(event, types)
             handled |= dict.fromkeys(reference.value.__ds101_handlers__)
     _add_subclasses(types)
-    events = sorted(filter(_is_event_type, types), key=lambda cls: cls.__name__)
+    events = sorted(filter(is_event_type, types), key=lambda cls: cls.__name__)
     return TypeRegistry(events, candidates=_unnamed_subclasses(handled, types))
 
 
@@ -60,9 +58,9 @@ def _unnamed_subclasses(handled: Iterable[type], named: dict[type, None]) -> lis
             if subclass not in types:
                 with suppress(Mistake):  # An abandoned class with an invalid annotation must not stop the nodes.
                     extended = dict(types)
-                    _add(subclass, extended, {cls.__name__ for cls in types if _is_event_type(cls)})
+                    _add(subclass, extended, {cls.__name__ for cls in types if is_event_type(cls)})
                     types = extended
-    return [cls for cls in types if cls not in named and _is_event_type(cls)]
+    return [cls for cls in types if cls not in named and is_event_type(cls)]
 
 
 def _named_in(node: type[Node]) -> Iterator[type]:
@@ -86,8 +84,8 @@ def _add(cls: type[Any], types: dict[type, None], taken_names: Container[str] = 
     if issubclass(cls, Message | Timer) and cls.__name__ in taken_names:
         return
     types[cls] = None
-    for part in _field_parts(cls):
-        if _is_event_type(part) or is_record(part):
+    for part in field_parts(cls):
+        if is_event_type(part) or is_record(part):
             _add(part, types, taken_names)
 
 
@@ -99,19 +97,20 @@ def _add_subclasses(types: dict[type, None]) -> None:
     """
     unvisited = list(types)
     while unvisited:
-        for base in filter(_is_event_type, _field_parts(unvisited.pop())):
+        for base in filter(is_event_type, field_parts(unvisited.pop())):
             for subclass in with_subclasses(base):
                 if subclass not in types:
                     known = len(types)
-                    _add(subclass, types, {cls.__name__ for cls in types if _is_event_type(cls)})
+                    _add(subclass, types, {cls.__name__ for cls in types if is_event_type(cls)})
                     unvisited += list(types)[known:]
 
 
-def _is_event_type(part: Any) -> bool:
+def is_event_type(part: Any) -> bool:
     return isinstance(part, type) and issubclass(part, Message | Timer)
 
 
-def _field_parts(cls: type[Any]) -> Iterator[Any]:
+def field_parts(cls: type[Any]) -> Iterator[Any]:
+    """Yield every type that occurs in the annotations of a record's fields."""
     for annotation in field_types(cls).values():
         yield from _parts_of(annotation)
 

@@ -7,12 +7,11 @@ Raw sockets, stored traces and replay lines all depend on the encoding, so it ha
 - A bare value that the receiver would mistake for another member is written as `{"$member": index, "value": value}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
+from ds101.introspection.state import frozendict
 from ds101.model.codec_base import DecodeError, FieldCodec, Part, identity, mismatch
 
 MEMBER = "$member"
@@ -126,7 +125,7 @@ def _member_for(value: Any, members: Sequence[FieldCodec]) -> int:
 def _tuple_types(value: Any) -> list[type]:
     """Return the types of all tuples in a value."""
     parts: Any = ()
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         parts = [*value, *value.values()]
     elif isinstance(value, list | tuple | set | frozenset):
         parts = value

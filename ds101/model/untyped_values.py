@@ -8,24 +8,30 @@ JSON data is sent as it is. Any other built-in collection becomes an object with
 {1: 'one'}
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 
 import msgspec
 
+from ds101.introspection.state import frozendict
 from ds101.model.codec_base import array_in, mismatch
 
-TYPES_BY_TAG: dict[str, type] = {"$tuple": tuple, "$set": set, "$frozenset": frozenset, "$dict": dict}
+TYPES_BY_TAG: dict[str, type] = {
+    "$tuple": tuple,
+    "$set": set,
+    "$frozenset": frozenset,
+    "$dict": dict,
+    "$frozendict": frozendict,
+}
 SCALARS = frozenset({type(None), bool, int, float, str})
 SEQUENCES_AND_SETS = (list, tuple, set, frozenset)
+DICTS = (dict, frozendict)
 SMALL = 2**63
 
 
 def accepts(value: Any, is_scalar: Callable[[Any], bool]) -> bool:
     """Return whether a value consists only of built-in collections and of scalars that satisfy `is_scalar`."""
-    if isinstance(value, dict):
+    if isinstance(value, DICTS):
         return _accepts_all(value, is_scalar) and _accepts_all(value.values(), is_scalar)
     if isinstance(value, SEQUENCES_AND_SETS):
         # A named tuple would arrive without its field names.
@@ -50,6 +56,8 @@ def encode(value: Any) -> Any:
         if {str}.issuperset(map(type, value)) and not _tag_of(value):
             return {key: item if type(item) in SCALARS else encode(item) for key, item in value.items()}
         return {"$dict": [[encode(key), encode(item)] for key, item in value.items()]}
+    if isinstance(value, frozendict):
+        return {"$frozendict": [[encode(key), encode(item)] for key, item in value.items()]}
     items = [item if type(item) in SCALARS else encode(item) for item in value]
     if isinstance(value, list):
         return items
@@ -74,7 +82,7 @@ def decode(wire: Any) -> Any:
     items = decode(array_in(wire[tag], tag[1:]))
     try:
         return TYPES_BY_TAG[tag](items)
-    except (TypeError, ValueError):  # An element is not hashable, or an item of a dict is not a pair.
+    except TypeError, ValueError:  # An element is not hashable, or an item of a dict is not a pair.
         raise mismatch(wire, tag[1:]) from None
 
 

@@ -10,8 +10,6 @@ in place, and only their methods are replaced.
 ['oops']
 """
 
-from __future__ import annotations
-
 import io
 import re
 import sys
@@ -62,6 +60,7 @@ class Tail:
 @contextmanager
 def capturing() -> Iterator[Tail]:
     """Collect the output of this thread and of the processes that it starts, instead of showing it."""
+    forget_warnings()
     tail = Tail()
     with ExitStack() as stack:
         if not hasattr(sys.stdout, "__dict__"):  # For example, it is None in a program without a console.
@@ -75,11 +74,8 @@ def capturing() -> Iterator[Tail]:
 @contextmanager
 def diverted_to(sink: Sink | None) -> Iterator[None]:
     """Send the output that is being captured to another sink, or show it after all if the sink is None."""
-    token = current_sink.set(sink)
-    try:
+    with current_sink.set(sink):
         yield
-    finally:
-        current_sink.reset(token)
 
 
 def forget_warnings() -> None:

@@ -1,7 +1,5 @@
 """The base classes of all `ds101` commands, which adjust the way that Typer formats their help."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

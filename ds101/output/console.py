@@ -6,8 +6,6 @@ Redirected output on Windows has such an encoding, for example code page 1252.
 b'OK p0 -> n1, \xe9'
 """
 
-from __future__ import annotations
-
 import codecs
 import io
 import os

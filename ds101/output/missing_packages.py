@@ -4,8 +4,6 @@ ds101 and ds101-instructor are not on PyPI, where anyone could publish a package
 therefore suggest a command that looks them up, or that looks up a name that was only guessed from a module's.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

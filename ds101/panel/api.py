@@ -5,8 +5,6 @@ They end soon after no page has the output any more, but not when the user scrol
 nbval, nbgrader and `ds101 check` have no page, so the cell costs them nothing, and its output never changes.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 import time

@@ -17,8 +17,8 @@ from ds101.cluster.sampled_process import SampledNodeProcess
 from ds101.errors import Ds101Error, Timeout
 from ds101.history import Operation
 from ds101.labs.services.service import MAX_CHIPS, Service
-from ds101.labs.stages.extra_messages import extended_types, with_given_type
-from ds101.labs.stages.harness_nodes import adapt_nodes
+from ds101.labs.stages.harness.extra_messages import extended_types, with_given_type
+from ds101.labs.stages.harness.harness_nodes import adapt_nodes
 from ds101.model.node import Node
 from ds101.output.capture import Tail, diverted_to
 from ds101.panel.backlog import Backlog
@@ -32,6 +32,7 @@ WINDOW = 20.0  # The seconds that the page shows.
 TICK = 0.2  # The seconds between two summaries.
 TRACE_LIMIT = 5_000  # The events are summarized at each tick, so few are kept.
 MAX_SILENCE = 3.0  # The seconds after which a node that ignores commands is reported.
+SLOWDOWN = "If that keeps growing, the service will slow down until requests time out."
 
 
 class _Tally(list[Operation]):
@@ -76,7 +77,7 @@ class Deployment:
 
     def __init__(self, service: Service, parts: Sequence[type[Node]], backlog: Backlog) -> None:
         self._service = service
-        self._parts = parts
+        self._advice = service.growth_advice(parts[-1]) if parts else ""
         self._backlog = backlog
         nodes = adapt_nodes(tuple(parts), __name__, (), service.nodes(parts))  # The checks allow the same messages.
         self._cluster = PrivateCluster(nodes, seed=0, first_port=0, trace_limit=TRACE_LIMIT)
@@ -151,12 +152,18 @@ class Deployment:
     def _reason_to_stop(self) -> str:
         cluster = self._cluster
         if sum(cluster.reports.stored_bytes.values()) > MAX_MEGABYTES * 1e6:
-            advice = self._service.storage_advice(self._parts[-1]) if self._parts else ""
-            return f"their storage files had reached {MAX_MEGABYTES:g} MB. {advice}".rstrip()
+            return f"their storage files had reached {MAX_MEGABYTES:g} MB. {self._advice}".rstrip()
         for node in self._service.reliable:
             if cluster.condition(node) == "crashed" and not self._stopped.is_set():
                 self._notice_failures()
                 return f"{node} has crashed, which the lab's system model rules out."
+        return ""
+
+    def slowdown(self) -> str:
+        """Name a handler that has recently been costly again and again, if there is one."""
+        for (handler, cost), times in list(self._cluster.reports.costly.items()):  # Another thread adds to it.
+            if len(times) == times.maxlen and times[0] > self._cluster.now() - WINDOW:
+                return f"The handler for {handler} {cost} at a time. {SLOWDOWN} {self._advice}".rstrip()
         return ""
 
     def _pid(self, node: str) -> int:
@@ -253,7 +260,7 @@ class Deployment:
             "violation": [plain(line) for line in service.violation],
             "diagram": service.diagram.svg if service.diagram else "",
             "textDiagram": repr(service.diagram) if service.diagram else "",
-            "notice": service.notice or traffic.notice,
+            "notice": f"{service.notice or traffic.notice}\n{self.slowdown()}".strip(),
             "reply": traffic.reply,
             "printed": [plain(line) for line in self._output.lines[-3:]],
             "limits": f"The processes stop if their storage reaches {MAX_MEGABYTES:g} MB.",

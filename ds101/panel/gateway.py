@@ -31,15 +31,11 @@ MAX_LINE = 1_000  # In bytes. This limits the line that begins a chunk.
 READS = ("GET", "HEAD")
 WRITES = ("POST", "PUT")
 SEND_ADVICE = "A message may change a node's state, so send it with POST or PUT. With curl, add -d and its fields."
-# A read before the write could not honor a precondition, because another client might write in between.
-UNSUPPORTED_HEADERS = (
-    "if-match",
-    "if-none-match",
-    "if-modified-since",
-    "if-unmodified-since",
-    "if-range",
-    "content-range",
-)
+# A value has no date, entity tag or ranges. RFC 9110, section 13.1, then has a server ignore If-Modified-Since,
+# If-Unmodified-Since and If-Range, and no tag can match. But `*` asks whether the key exists, which a read before the
+# write could not establish, because another client might write in between.
+TAG_HEADERS = ("if-match", "if-none-match")
+NO_TAGS = "Values have no entity tags, so If-Match has failed, and the request had no effect."
 ENCODINGS = {"transfer-encoding": "chunked", "content-encoding": "identity"}  # The one supported value of each.
 STATUS_CODES = {
     "served": 200,
@@ -140,6 +136,9 @@ class _Handler(BaseHTTPRequestHandler):
             return
         try:
             self._check_headers()
+            if "If-Match" in self.headers:
+                self._reply(412, NO_TAGS)
+                return
             # The server has decoded the path as Latin-1, but curl may have sent unescaped UTF-8.
             self._route(path.encode("latin-1").decode(), self._body())
         except UnicodeError:
@@ -155,9 +154,10 @@ class _Handler(BaseHTTPRequestHandler):
     def _check_headers(self) -> None:
         """Refuse a request that would mean something else if one of its headers were ignored."""
         for name, value in self.headers.items():
-            if name.lower() in UNSUPPORTED_HEADERS:
-                raise Mistake(f"The header {name} is not supported, so the request had no effect.")
-            if name.lower() in ENCODINGS and value.strip().lower() != ENCODINGS[name.lower()]:
+            header, content = name.lower(), value.strip().lower()
+            tests_existence = header in TAG_HEADERS and content == "*"
+            is_encoded = header in ENCODINGS and content != ENCODINGS[header]
+            if tests_existence or is_encoded or header == "content-range":
                 raise Mistake(f"{name}: {value} is not supported, so the request had no effect.")
 
     def _body(self) -> str | None:
@@ -239,6 +239,6 @@ def _check_size(size: float) -> None:
 def _json_object(text: str) -> dict[str, Any] | None:
     try:
         value = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return value if isinstance(value, dict) else None

@@ -1,7 +1,5 @@
 """`Panel`, which answers a page's requests in the same way for a notebook and for `ds101 run`."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Mapping, Sequence
@@ -105,22 +103,31 @@ class Panel:
         deployment = self._deployment
         if deployment is None or deployment.ended or not deployment.summary:
             return Answer("down", f"{NOT_RUNNING} The panel says why.")
-        return deployment.traffic.ask(node, key, value)
+        answer = deployment.traffic.ask(node, key, value)
+        if answer.status == "timeout" and (slowdown := deployment.slowdown()):  # An HTTP client never sees the page.
+            return answer._replace(body=f"{answer.text}\n{slowdown}\n")
+        return answer
 
     def announce(self, text: str) -> None:
         """Add a line to the news."""
         if deployment := self._deployment:
             deployment.traffic.announce(text)
 
-    def _ask_for_page(self, deployment: Deployment, number: int, node: str, key: str, value: str | None) -> None:
+    def _ask_for_page(self, deployment: "Deployment", number: int, node: str, key: str, value: str | None) -> None:
         """Send the form's request with a number, and show its result unless the form has sent another one since."""
+
+        def show(text: str) -> None:
+            with self._lock:
+                if number == self._form_requests:
+                    deployment.traffic.reply = text
+
         try:
-            reply = self.answer(node, key, value).text
+            answer = self.answer(node, key, value)
         except Mistake as mistake:
-            reply = str(mistake)
-        with self._lock:
-            if number == self._form_requests:
-                deployment.traffic.reply = reply
+            answer = Answer("error", str(mistake))
+        show(answer.text)
+        if answer.late_text:
+            answer.late_text.add_done_callback(lambda text: show(text.result()))
 
     def handle(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Begin the action in a page's request, if there is one, and return what the page shows."""

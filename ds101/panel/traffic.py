@@ -6,6 +6,7 @@ import math
 import threading
 import time
 from collections import deque
+from concurrent.futures import Future
 from random import Random
 
 from ds101.cluster.controller import ClusterController
@@ -27,10 +28,15 @@ RETRY_DELAY = 0.2  # In seconds.
 ANY_TIMEOUT = 10.0  # In seconds. This is enough for an election with a split vote.
 MIN_OUTAGE = 2.0  # In seconds. A client can take almost this long to find the leader of a healthy service.
 LAST_MOMENT = 0.01  # In seconds. A reply that is already on its way gets this long to arrive.
+CODE_ERROR = "no reply, because of an error in the code"
 
 
 class _StillOpen(Exception):
     """A message has had no reply yet, but may get one later."""
+
+    def __init__(self) -> None:
+        super().__init__("no reply so far. If one comes, the panel will show it.")
+        self.late_text: Future[str] = Future()
 
 
 class Traffic:
@@ -146,6 +152,7 @@ class Traffic:
             if (receiver := self._service.call(node, query).node) not in self._service.on_both_sides:
                 node = receiver  # For example, lab02's reads go straight to the server.
             operation = self._begin(node, query)
+        self.announce(f"You asked {'any node' if retries else node} {self._wording(query)}.")
         if retries:
             answer = self._attempt_in_turn(node, query, operation, ANY_TIMEOUT)
             node = operation.node if answer.status == "served" else ANY
@@ -157,7 +164,7 @@ class Traffic:
             self._idle_identities.append((client, number + 1))
         elif operation.outcome == "fail":
             self._idle_identities.append((client, number))
-        self.announce(f"You asked {node} {self._wording(query)}: {answer.text}")
+        self.announce(f"Your request {self._wording(query)} → {node}: {answer.text}")
         has_other_server = not retries and self.server not in ("", node) and not self.outage
         text = f"{node}: {answer.text}"
         if answer.status != "served" and self._service.fails_over and has_other_server:
@@ -173,11 +180,13 @@ class Traffic:
         query = Query(client, 1, name, fields)
         with self.lock:
             operation = self._begin(node, query)
+        request = truncate(repr(operation.request), MAX_LENGTH)
+        self.announce(f"You sent {request} to {node}.")
         answer = self._attempt(node, query, operation)
         if answer.status == "served":
             answer = answer._replace(body=f"{json.dumps(encode(operation.reply))}\n", media_type="application/json")
         text = f"{node}: {truncate(answer.text, MAX_LENGTH)}"
-        self.announce(f"You sent {truncate(repr(operation.request), MAX_LENGTH)} to {text}")
+        self.announce(f"Your {request} → {text}")
         return answer._replace(text=text)
 
     def _answer_of_store(self, answer: Answer, query: Query, operation: Operation) -> Answer:
@@ -253,18 +262,18 @@ class Traffic:
                 self._report_wrong_type(f"{receiver} answered {mismatch}, which is the wrong type of reply.")
                 answer = answer._replace(text=f"{answer.text}, which is the wrong type of reply")
         except _StillOpen as error:
-            answer = Answer("timeout", str(error))
+            answer = Answer("timeout", str(error), late_text=error.late_text)
             if member.state == "running":
-                answer = Answer("accepted", f"sent, with {error}")
+                answer = Answer("accepted", f"sent, with {error}", late_text=error.late_text)
         except Timeout:
             answer = Answer("timeout", f"no reply within {service.timeout:g} s")
             if service.is_own and member.state == "running":  # Many messages are never meant to get a reply.
                 answer = Answer("accepted", f"sent, with {answer.text}")
-        except (Unreachable, ClosedError):
+        except Unreachable, ClosedError:
             answer = Answer("down", "connection refused")
         except Ds101Error as error:
             self.report(error)
-            answer = Answer("timeout", "no reply, because of an error in the code")
+            answer = Answer("timeout", CODE_ERROR)
             if service.is_own:
                 answer = Answer("error", answer.text, f"{error}\n")
         with self.lock:
@@ -285,18 +294,21 @@ class Traffic:
                 oldest = next(iter(self._open_calls))
                 del self._open_calls[oldest]
                 oldest.give_up()
+        still_open = _StillOpen()
         # The callback runs on the cluster's loop thread, which must not wait for the lock.
-        call.reply.add_done_callback(lambda _: threading.Thread(target=self._show_late, args=(call,)).start())
-        raise _StillOpen("no reply so far. If one comes, the panel will show it.")
+        call.when_done(threading.Thread(target=self._show_late, args=(call, still_open.late_text)).start)
+        raise still_open
 
-    def _show_late(self, call: PendingCall) -> None:
+    def _show_late(self, call: PendingCall, late_text: Future[str]) -> None:
         with self.lock:
             self._open_calls.pop(call, None)
         if isinstance(error := call.reply.exception(), Exception):
             self.report(error)
+            late_text.set_result(f"{call.operation.node}: {CODE_ERROR}")
             return
         text = f"{call.operation.node}: {truncate(plain(repr(call.operation.reply)), MAX_LENGTH)}"
         self.announce(f"A late reply to {truncate(repr(call.operation.request), MAX_LENGTH)} sent to {text}")
+        late_text.set_result(text)
 
     def _end(self, query: Query, operation: Operation, answer: Answer) -> None:
         with self.lock:

@@ -3,8 +3,6 @@
 The library's other diagrams rely on color and annotate what a check found, which would give the answer away.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from html import escape
 from math import hypot

@@ -1,7 +1,5 @@
 """Misconceptions as code, and the screen that rejects a variant that one of them would answer correctly."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A practice problem as an interactive form, as static HTML and as plain text."""
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

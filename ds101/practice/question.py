@@ -1,7 +1,5 @@
 """A generated question, and helpers for writing one. All text is plain text, which the exporters escape."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations, product

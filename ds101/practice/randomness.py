@@ -4,15 +4,10 @@
 True
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
 from random import Random
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 class Dice:
@@ -32,15 +27,15 @@ class Dice:
         """Return True or False with equal probability."""
         return bool(self.between(0, 1))
 
-    def choice(self, options: Sequence[T]) -> T:
+    def choice[T](self, options: Sequence[T]) -> T:
         """Return one of the options."""
         return options[self.between(0, len(options) - 1)]
 
-    def sample(self, options: Iterable[T], count: int) -> list[T]:
+    def sample[T](self, options: Iterable[T], count: int) -> list[T]:
         """Return `count` of the options in random order, without replacement."""
         remaining = list(options)
         return [remaining.pop(self.between(0, len(remaining) - 1)) for _ in range(count)]
 
-    def shuffled(self, options: Sequence[T]) -> list[T]:
+    def shuffled[T](self, options: Sequence[T]) -> list[T]:
         """Return all the options in random order."""
         return self.sample(options, len(options))

@@ -1,7 +1,5 @@
 """The widget that shows one practice problem at a time."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Sequence
 from typing import Any

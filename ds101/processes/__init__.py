@@ -27,6 +27,7 @@ doubler | 42
 - web_requests.py      recognizes the requests that a web page can send to a loopback port
 - hash_seed.py         the hash seed under which solutions are checked
 - other_users.py       refuses the connections of a computer's other users
+- acceptor.py          looks up those users in the supervisor, for a process that may be busy or paused
 - socket_table.py      asks Linux about the other end of a connection
 - event_loop.py        the event loop of nodes, clients and proxies
 - timer_resolution.py  high-resolution timers on Windows
@@ -43,9 +44,8 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.processes.launcher import spawn
-    from ds101.processes.process import Process
+    from ds101.processes.launcher import spawn as spawn
+    from ds101.processes.process import Process as Process
 
-__all__ = ["Process", "spawn"]
 # The imports are lazy because the supervisor also imports this package, and it does not need the caller's side.
-__getattr__, __dir__ = lazy_imports(__name__, {"Process": "process", "spawn": "launcher"})
+__getattr__, __dir__ = lazy_imports(__name__)

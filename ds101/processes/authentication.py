@@ -5,8 +5,6 @@ knows a secret key before the other one reads a message. The child must answer t
 parent answers the child's. Otherwise, an impostor could send the parent's challenge back to it and reuse the answer.
 """
 
-from __future__ import annotations
-
 import secrets
 import socket
 import struct
@@ -77,7 +75,7 @@ def _handshake(
             channel = _HandshakeChannel(link, time.monotonic() + timeout)
             for step in steps:
                 step(channel, key)
-        except (OSError, AssertionError, ValueError) as error:  # Python 3.11 asserts that a challenge is well-formed
+        except (OSError, ValueError) as error:
             raise AuthenticationError(f"the handshake failed: {error}") from error
         link.settimeout(None)
         return connection_over(link)

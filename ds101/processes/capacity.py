@@ -9,10 +9,7 @@ ancestor. Version 2 has a single hierarchy, version 1 has one per controller, an
 files may be missing, because other systems have no cgroups and the root of a hierarchy has no limits.
 """
 
-from __future__ import annotations
-
 import os
-import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
@@ -48,11 +45,7 @@ def capacity(root: Path = Path("/")) -> Capacity:
 
 def _scheduled_cores() -> int:
     """Return the number of cores on which this process may be scheduled."""
-    if sys.version_info >= (3, 13):
-        cores = os.process_cpu_count()
-    else:
-        cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
-    return cores or 1
+    return os.process_cpu_count() or 1
 
 
 def _groups(root: Path) -> Iterator[Path]:

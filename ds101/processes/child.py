@@ -10,14 +10,13 @@ arranges to be killed when the supervisor exits:
   other. It is left behind only if both are killed at the same time.
 """
 
-from __future__ import annotations
-
 import ctypes
 import io
 import multiprocessing
 import os
 import pickle
 import signal
+import socket
 import sys
 import threading
 from collections.abc import Callable
@@ -51,26 +50,29 @@ class SpawnedProcess:
 
     pid: int
     send: Callable[[bytes], None]  # sends a message to the supervisor
+    acceptor: socket.socket | None  # on Linux, the link to its `Acceptor` in the supervisor
     owns_descendants: bool = False
 
 
 this_process: SpawnedProcess | None = None
 
 
-def run_child(title: str, payload: bytes, output: Connection, disk: Disk | None, start_method: str) -> None:
+def run_child(
+    title: str, payload: bytes, output: Connection, disk: Disk | None, acceptor: socket.socket | None, start_method: str
+) -> None:
     """Set up this process and run the pickled function. Exit with code 1 if the function raises an exception."""
     global this_process
     parent = multiprocessing.parent_process()
     assert parent is not None
     if start_method == "fork":
-        close_descriptors_except({output.fileno(), parent.sentinel, *([disk.fileno()] if disk else [])})
+        close_descriptors_except({parent.sentinel, *(kept.fileno() for kept in (output, disk, acceptor) if kept)})
     _detach_from_terminal()
     _set_title(f"ds101 {title}")
     kill_on_parent_exit(parent)
     request_fine_timers()
     output.send_bytes(READY)  # Report only now, when even a stopped process can no longer outlive the supervisor.
     sys.stdout = sys.stderr = printer = _Printer(output)
-    this_process = SpawnedProcess(os.getpid(), printer.send)
+    this_process = SpawnedProcess(os.getpid(), printer.send, acceptor)
     try:
         call, log_levels = pickle.loads(payload)
         if log_levels:

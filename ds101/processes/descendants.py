@@ -7,8 +7,6 @@ or `setsid` leaves that group, but it is recognized by an environment variable t
 Signals are sent through psutil, which first checks that the process ID has not been reused.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -4,8 +4,6 @@ The supervisor keeps the file open and passes it to each incarnation of the node
 the last process closes it, so it is never left behind. A named file would remain if the supervisor were killed.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

@@ -4,8 +4,6 @@ This is the side of that process. It marks its descendants, so that the caller a
 (`ds101.processes.descendants`).
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -5,8 +5,6 @@ it, because it has threads. Every process that it starts inherits a copy of the 
 secrets must not use it for untrusted code.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import threading

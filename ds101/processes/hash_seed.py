@@ -1,7 +1,5 @@
 """The hash seed under which solutions are checked, so that a set of strings has the same order as in the grader."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

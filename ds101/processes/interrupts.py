@@ -23,8 +23,6 @@ collector may run at any later time. An interrupt that arrives in one is therefo
 has returned.
 """
 
-from __future__ import annotations
-
 import _thread
 import signal
 import sys
@@ -140,10 +138,10 @@ class _UnraisableHook:
     The hook stays installed, because the garbage of a closed cluster can be collected at any time.
     """
 
-    def __init__(self, replaced: Callable[[sys.UnraisableHookArgs], object]) -> None:
+    def __init__(self, replaced: Callable[["sys.UnraisableHookArgs"], object]) -> None:
         self._replaced = replaced
 
-    def __call__(self, ignored: sys.UnraisableHookArgs) -> None:
+    def __call__(self, ignored: "sys.UnraisableHookArgs") -> None:
         is_interrupt = isinstance(ignored.exc_value, KeyboardInterrupt)
         if is_interrupt and threading.current_thread() is threading.main_thread() and not sys.is_finalizing():
             _interrupt_after_finalizer()

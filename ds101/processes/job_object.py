@@ -1,7 +1,5 @@
 """Windows job objects, which contain a process and everything that it starts."""
 
-from __future__ import annotations
-
 import ctypes
 import sys
 import weakref

@@ -1,7 +1,5 @@
 """`spawn`, and the caller's side of the connection to the supervisor."""
 
-from __future__ import annotations
-
 import atexit
 import itertools
 import os
@@ -250,7 +248,7 @@ class Launcher:
             while True:
                 report, key, value = self.connection.recv()
                 getattr(self, f"_on_{report}")(key, value)
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self._on_supervisor_exit()
 
     def _on_started(self, key: int, pid: int) -> None:

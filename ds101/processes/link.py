@@ -1,7 +1,5 @@
 """Connections between a program and the processes that it starts. The child connects, and the parent accepts."""
 
-from __future__ import annotations
-
 import math
 import socket
 import sys

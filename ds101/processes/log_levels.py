@@ -1,7 +1,5 @@
 """Pass the levels of the loggers to a process whose output is captured, so that a report shows `logging.info` too."""
 
-from __future__ import annotations
-
 import logging
 from itertools import count
 

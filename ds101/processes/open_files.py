@@ -3,8 +3,6 @@
 >>> reserve_open_files(50)
 """
 
-from __future__ import annotations
-
 from ds101.errors import LaunchError
 
 try:

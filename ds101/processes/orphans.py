@@ -3,8 +3,6 @@
 An orphan normally passes to process 1. In a container without an init process, it would stay a zombie forever.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Container

@@ -4,8 +4,6 @@ The text arrives on a background thread, but a notebook would show that thread's
 therefore buffered, and printed by a thread that is waiting for a process or at the end of the cell.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections import deque

@@ -4,8 +4,6 @@ This module makes the system calls directly, because a Python that was built for
 `os.pidfd_open`.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import signal

@@ -1,7 +1,5 @@
 """`Process`, which the user holds, and `ProcessHandle`, which holds its state for the launcher."""
 
-from __future__ import annotations
-
 import math
 import os
 import signal

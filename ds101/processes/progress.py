@@ -1,12 +1,10 @@
 """A one-line progress display for terminals and notebooks, which disappears when the work is done."""
 
-from __future__ import annotations
-
-from collections.abc import Callable, Generator, Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Generator, Iterable
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from ds101.host import IN_BROWSER, Display, notebook_display
 from ds101.output.capture import diverted_to
@@ -17,19 +15,13 @@ if TYPE_CHECKING:  # rich is imported on demand, because most processes never sh
 INITIAL_DELAY = 2.0  # seconds before the line first appears
 UPDATE_INTERVAL = 0.5  # seconds
 
-T = TypeVar("T")
 Listener = Callable[[str], object]
 _listener: ContextVar[Listener | None] = ContextVar("listener", default=None)
 
 
-@contextmanager
-def redirect_progress(listener: Listener) -> Iterator[None]:
+def redirect_progress(listener: Listener) -> AbstractContextManager[object]:
     """Send progress messages to `listener` instead of displaying them, for the duration of the block."""
-    token = _listener.set(listener)
-    try:
-        yield
-    finally:
-        _listener.reset(token)
+    return _listener.set(listener)
 
 
 class Line(Protocol):
@@ -78,7 +70,7 @@ class ProgressLine:
             self._line = None
 
 
-def _line_on(console: Console | None, text: str) -> Line | None:
+def _line_on(console: "Console | None", text: str) -> Line | None:
     """Create a line in a terminal or a notebook. Return None if the output goes to neither."""
     if IN_BROWSER:  # rich is not installed there.
         return _NotebookLine(display, _Html) if (display := notebook_display()) else None
@@ -119,7 +111,7 @@ class _Html(str):
         return str(self)
 
 
-def track(items: Iterable[T], description: str, console: Any = None) -> Generator[T, None, None]:
+def track[T](items: Iterable[T], description: str, console: Any = None) -> Generator[T]:
     """Yield the items. If that takes a while, show a progress line with a description and the number so far."""
     began = monotonic()
     with ProgressLine(console) as progress:

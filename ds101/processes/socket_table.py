@@ -4,8 +4,6 @@ A sock_diag(7) netlink request, which the `ss` command also uses, takes about te
 as in gVisor and some containers, /proc/net/tcp has the owners too, but reading it takes milliseconds.
 """
 
-from __future__ import annotations
-
 import socket
 import struct
 import sys

@@ -15,8 +15,6 @@ It uses the standard library's `multiprocessing` instead of the `multiprocess` p
 here made a short program a third slower.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import multiprocessing
@@ -31,6 +29,7 @@ from typing import TYPE_CHECKING, Any
 from ds101.errors import LaunchError
 from ds101.gc_pause import gc_paused
 from ds101.processes import output
+from ds101.processes.acceptor import Acceptor
 from ds101.processes.child import run_child
 from ds101.processes.disk import Disk
 from ds101.processes.link import ready
@@ -61,9 +60,10 @@ class Child:
     end: int
     """A descriptor that becomes ready when the process exits. The output pipe cannot serve this purpose, because the
     process may close it and keep running, and its own children may hold it open forever."""
+    acceptor: Acceptor | None
     output_ended: bool = False
     """True once every writer has closed the output pipe."""
-    descendants: Descendants | None = None
+    descendants: "Descendants | None" = None
     """The programs to kill when the process exits, if it has called `own_descendants`."""
 
 
@@ -83,7 +83,7 @@ class Supervisor:
         try:
             while self._step():
                 pass
-        except (EOFError, OSError):
+        except EOFError, OSError:
             pass
         finally:
             self._kill_all()
@@ -91,11 +91,15 @@ class Supervisor:
     def _step(self) -> bool:
         outputs = {child.output: child for child in self.children.values() if not child.output_ended}
         ends = {child.end: child for child in self.children.values()}
+        acceptors = [child.acceptor for child in self.children.values() if child.acceptor]
+        sockets = {source: acceptor for acceptor in acceptors for source in acceptor.sources}
         timeout = REAP_INTERVAL if self.adopts_orphans else None
-        readable = ready([self.kernel, *self.kernel_gone, *outputs, *ends], timeout=timeout)
+        readable = ready([self.kernel, *self.kernel_gone, *outputs, *ends, *sockets], timeout=timeout)
         self._reap_orphans()
         if not readable.isdisjoint(self.kernel_gone):
             return False
+        for socket in readable & sockets.keys():
+            sockets[socket].serve(socket)
         for source, child in outputs.items():
             if source in readable:
                 self._forward_output(child)
@@ -118,17 +122,17 @@ class Supervisor:
 
     def _start(self, key: int, title: str, payload: bytes, disk: str | None) -> Child:
         storage = self._disk(disk) if disk else None
+        acceptor = Acceptor() if sys.platform == "linux" else None
         receiving, sending = self.context.Pipe(duplex=False)
-        process = self.context.Process(
-            target=run_child, args=(title, payload, sending, storage, START_METHOD), name=title
-        )
+        arguments = (title, payload, sending, storage, acceptor and acceptor.child_end, START_METHOD)
+        process = self.context.Process(target=run_child, args=arguments, name=title)
         with sending:
             try:
                 process.start()
             except OSError:
                 receiving.close()
                 raise
-        return Child(key, process, receiving, next(iter(_pidfd_of(process.pid)), process.sentinel))
+        return Child(key, process, receiving, next(iter(_pidfd_of(process.pid)), process.sentinel), acceptor)
 
     def _do_preload(self, module: str) -> None:
         """Import a module, so that every process that is forked from now on inherits it."""
@@ -158,7 +162,7 @@ class Supervisor:
         """Forward one message from a child, and return its size in bytes. The first message is always `READY`."""
         try:
             data = child.output.recv_bytes()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             child.output_ended = True
             return 0
         else:
@@ -199,6 +203,8 @@ class Supervisor:
             os.close(child.end)
         child.process.close()
         child.output.close()
+        if child.acceptor:
+            child.acceptor.close()
         del self.children[child.key]
         self.kernel.send(("exited", child.key, code))
 

@@ -4,8 +4,6 @@ By default, Windows ends a timed wait only on a clock tick, so a 20 ms timer tak
 finer resolution for itself. Other systems have fine timers already.
 """
 
-from __future__ import annotations
-
 import ctypes
 import struct
 import sys

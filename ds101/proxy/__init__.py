@@ -32,32 +32,16 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.proxy.faults import ByteLink, Cut, HalfOpen
-    from ds101.proxy.line_server import LineClient, LineServer
-    from ds101.proxy.log import Flow, Log, Passage
-    from ds101.proxy.proxy import ActiveFault, Proxy
-    from ds101.proxy.tap import Tap
+    from ds101.proxy.faults import ByteLink as ByteLink
+    from ds101.proxy.faults import Cut as Cut
+    from ds101.proxy.faults import HalfOpen as HalfOpen
+    from ds101.proxy.line_server import LineClient as LineClient
+    from ds101.proxy.line_server import LineServer as LineServer
+    from ds101.proxy.log import Flow as Flow
+    from ds101.proxy.log import Log as Log
+    from ds101.proxy.log import Passage as Passage
+    from ds101.proxy.proxy import ActiveFault as ActiveFault
+    from ds101.proxy.proxy import Proxy as Proxy
+    from ds101.proxy.tap import Tap as Tap
 
-__all__ = [
-    "ActiveFault",
-    "ByteLink",
-    "Cut",
-    "Flow",
-    "HalfOpen",
-    "LineClient",
-    "LineServer",
-    "Log",
-    "Passage",
-    "Proxy",
-    "Tap",
-]
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        **dict.fromkeys(("ByteLink", "Cut", "HalfOpen"), "faults"),
-        **dict.fromkeys(("LineClient", "LineServer"), "line_server"),
-        **dict.fromkeys(("Flow", "Log", "Passage"), "log"),
-        **dict.fromkeys(("ActiveFault", "Proxy"), "proxy"),
-        "Tap": "tap",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -10,8 +10,6 @@ Probabilities are combined as independent events.
 (5.3, 10)
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Iterable

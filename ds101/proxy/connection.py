@@ -4,8 +4,6 @@ A shutdown of one direction (FIN) is forwarded and leaves the other direction op
 other side, after the bytes in flight have been delivered.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random
@@ -91,8 +89,6 @@ class Connection:
         self.wake()  # One side may have vanished in the meantime.
 
     async def _forward(self, server: tuple[str, int]) -> None:
-        # Before Python 3.11.4, an exception that leaves an `except*` clause is wrapped in a group, so none may.
-        failure: Broken | None = None
         try:
             async with asyncio.TaskGroup() as group:
                 watch = group.create_task(self._raise_when_peer_vanishes())
@@ -101,13 +97,11 @@ class Connection:
                 await asyncio.wait([up, group.create_task(self.down.run())])
                 watch.cancel()
         except* Broken as broken:
-            failure = first_exception(broken)
+            raise first_exception(broken) from None
         except* PeerVanished:
             pass
         else:
             return
-        if failure is not None:
-            raise failure
         await self._serve_half_open()
 
     async def _raise_when_peer_vanishes(self) -> None:

@@ -4,8 +4,6 @@ The process connects to the caller and sends a secret token, so that no other pr
 the caller sends requests, and the process answers them in order.
 """
 
-from __future__ import annotations
-
 import itertools
 import socket
 from typing import Any

@@ -9,8 +9,6 @@ Traceback (most recent call last):
 ds101.errors.Mistake: delay must be a non-negative number of seconds, but it is -1.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, fields
 

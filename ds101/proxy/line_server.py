@@ -8,8 +8,6 @@ Use them for experiments with plain sockets, either directly or through a `Proxy
 traffic is encrypted and the client verifies the server's identity.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import ssl
@@ -18,7 +16,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from ds101.errors import LaunchError
-from ds101.processes import spawn
+from ds101.processes import child, spawn
+from ds101.processes.acceptor import hand_over, next_client
 from ds101.processes.link import accept_from_child
 from ds101.processes.other_users import turn_away
 from ds101.processes.web_requests import TLS_HANDSHAKE, begins_web_request
@@ -135,16 +134,20 @@ class LineClient:
 
 def _serve(answer: Callable[[str], str], port: int, rendezvous: Address, tls: bool) -> None:
     listener = socket.create_server(("127.0.0.1", port))
+    acceptor = child.this_process and child.this_process.acceptor
+    if acceptor:
+        hand_over(acceptor, listener.fileno())
     with socket.create_connection(rendezvous) as parent:
         parent.sendall(f"{listener.getsockname()[1]}\n".encode())
-    if tls:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER) if tls else None
+    if context:
         context.load_cert_chain(KEY)
-        listener = context.wrap_socket(listener, server_side=True)
     while True:
-        with suppress(OSError), listener.accept()[0] as client:  # If a client disconnects, serve the next one.
-            if not turn_away(client):
-                _serve_client(answer, client)
+        with suppress(OSError):  # If a client disconnects, serve the next one.
+            link, user = next_client(acceptor) if acceptor else (listener.accept()[0], None)
+            if not turn_away(link, user):
+                with context.wrap_socket(link, server_side=True) if context else link as client:
+                    _serve_client(answer, client)
 
 
 def _serve_client(answer: Callable[[str], str], client: socket.socket) -> None:

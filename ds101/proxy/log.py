@@ -7,8 +7,6 @@
 <log of 1 connection; up 10 bytes in 1 piece -> 8 bytes in 4 pieces, 2 held; down nothing>
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import astuple, dataclass
 from typing import overload

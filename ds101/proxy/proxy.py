@@ -1,7 +1,5 @@
 """The caller's side of the proxy, which starts its process, injects and heals faults, and reads the log."""
 
-from __future__ import annotations
-
 import itertools
 import secrets
 import socket

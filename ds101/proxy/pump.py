@@ -4,8 +4,6 @@ A pump buffers up to `MAX_BUFFERED_BYTES` bytes and then stops reading. TCP flow
 just as a slow network would.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import random

@@ -1,13 +1,11 @@
 """The proxy's process, which serves client connections and its owner's commands until the owner disconnects."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections import deque
 from contextlib import suppress
 
-from ds101.processes.event_loop import PreciseEventLoop
+from ds101.processes.event_loop import new_event_loop
 from ds101.processes.other_users import turn_away
 from ds101.proxy import control
 from ds101.proxy.conditions import Conditions
@@ -22,7 +20,7 @@ ACCEPT_RETRY_DELAY = 0.05  # seconds to wait before accepting again when the sys
 
 def serve(server: tuple[str, int], port: int, seed: int, control_port: int, token: str) -> None:
     """Run the proxy. This is the function that `Proxy` spawns."""
-    with asyncio.Runner(loop_factory=PreciseEventLoop) as runner:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(_serve(server, port, seed, control_port, token))
 
 

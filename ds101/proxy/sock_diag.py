@@ -4,8 +4,6 @@ TCP merges unread data, so a slice must not be sent before the previous one has 
 that. If the receiver is on the same machine, however, Linux can report on its socket.
 """
 
-from __future__ import annotations
-
 import socket
 
 from ds101.processes.socket_table import ask_sock_diag

@@ -11,8 +11,6 @@ b'pay 10\nPAY 99\n'
 A `Proxy` disrupts the network but never modifies data. Use a `Tap` to demonstrate eavesdropping and tampering.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The entry points: `play_level` opens a level of the course, and `puzzle` makes a puzzle of any model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import fields
 from inspect import signature
@@ -9,11 +7,11 @@ from typing import Any
 
 from ds101.errors import Ds101Error, Mistake
 from ds101.explorer.api import check_eventually, check_recovers, clients_by_name, explore, schedule_of
-from ds101.explorer.budgets import Budgets
+from ds101.explorer.invariants.predicates import named_predicates
 from ds101.explorer.lost_calls import with_default_timeouts
-from ds101.explorer.predicates import named_predicates
 from ds101.explorer.search_config import SearchConfig
-from ds101.explorer.space import StateFeatures
+from ds101.explorer.spaces.budgets import Budgets
+from ds101.explorer.spaces.space import StateFeatures
 from ds101.explorer.stepper import Rules, Stepper
 from ds101.model.known_names import unknown_name
 from ds101.puzzles.game import MAX_POSITIONS, Game

@@ -9,21 +9,19 @@
 Every limit counts positions or moves, so a slow computer takes longer but reaches the same verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from dataclasses import replace
 from random import Random
 
 from ds101.browser.cells import format_error
-from ds101.explorer.budgets import Budgets
-from ds101.explorer.predicates import PredicateFunction
+from ds101.explorer.invariants.predicates import PredicateFunction
 from ds101.explorer.schedule import ImpossibleStep, MalformedSchedule
+from ds101.explorer.spaces.budgets import Budgets
 from ds101.explorer.stepper import Move, Stepper
 from ds101.puzzles.fair_runs import FailedRun, FairRuns
 from ds101.puzzles.game import Game
 from ds101.puzzles.level import Level, LoadedLevel, load
-from ds101.puzzles.solver import Solver
+from ds101.puzzles.solver import Solver, outcome_of
 from ds101.puzzles.variant import Variant
 from ds101.text import counted
 from ds101.verdict import Verdict
@@ -100,7 +98,7 @@ class Attack:
         level = self.fixed.level
         try:
             stepper = Stepper(level.rules())
-        except (ImpossibleStep, MalformedSchedule):
+        except ImpossibleStep, MalformedSchedule:
             yield from self._search_without_opening(level)
             return
         coarse = yield from self._search_players_moves(level, stepper)
@@ -245,6 +243,8 @@ class Attack:
         classes = dict.fromkeys(stepper.rules.config.classes.values())
         self.mistakes = "\n\n".join(dict.fromkeys(filter(None, map(mistakes_in, classes))))
         self._end(Verdict.BROKEN, f"{summary} {self._setting}".strip())
+        if moves and moves[-1].failure:  # The board shows this error only after the player has replayed the run.
+            self.summary += f" In the last move, {outcome_of(stepper, moves[-1].after, moves[-1])}"
 
     def _end(self, verdict: Verdict, summary: str) -> None:
         self.verdict = verdict

@@ -1,11 +1,9 @@
 """The check that a fix makes progress: random runs in which the network eventually delivers every message."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 
-from ds101.explorer.predicates import PredicateFunction
+from ds101.explorer.invariants.predicates import PredicateFunction
 from ds101.explorer.stepper import Move, Position, Stepper
 from ds101.text import join_names
 

@@ -1,11 +1,9 @@
 """A game in progress: the moves so far, and what the model checker knows about the positions."""
 
-from __future__ import annotations
-
 from math import inf
 
 from ds101.errors import Mistake
-from ds101.explorer.fairness import postponed
+from ds101.explorer.liveness.fairness import postponed
 from ds101.explorer.schedule import PathStep
 from ds101.explorer.stepper import Move, Position, Stepper
 from ds101.puzzles.solver import Solver, outcome_of

@@ -1,7 +1,5 @@
 """How a Python value is drawn: as a row of glyphs, such as the boxes of a log or the badge of a ballot."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Optional hints on how to draw each level. They never change the game, and the board works without them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple

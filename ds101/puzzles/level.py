@@ -4,8 +4,6 @@ A level is a Python file in levels/. The player sees and edits only the protocol
 `FIRST_LINE` and `LAST_LINE`. The code before them has the imports, and the code after them defines `LEVEL`.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 from collections.abc import Mapping, Sequence
@@ -15,10 +13,10 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from ds101.browser.cells import Cell
-from ds101.explorer.budgets import Budgets
-from ds101.explorer.predicates import PredicateFunction, named_predicates
+from ds101.explorer.invariants.predicates import PredicateFunction, named_predicates
 from ds101.explorer.search_config import SearchConfig
-from ds101.explorer.space import StateFeatures
+from ds101.explorer.spaces.budgets import Budgets
+from ds101.explorer.spaces.space import StateFeatures
 from ds101.explorer.stepper import Rules
 from ds101.model.known_names import unknown_name
 from ds101.model.node import Node

@@ -1,7 +1,5 @@
 """The code that a board shows, and the part of it that a step runs."""
 
-from __future__ import annotations
-
 import inspect
 import linecache
 from collections.abc import Sequence
@@ -9,8 +7,8 @@ from types import CodeType
 from typing import Any
 
 from ds101.debugger.line_tracer import LineTracer
+from ds101.explorer.spaces.transitions import Event, TransitionTable
 from ds101.explorer.stepper import Rules
-from ds101.explorer.transitions import Event, TransitionTable
 from ds101.model.student_state import is_own_code
 from ds101.world.step_observer import HandlerCall, observing_steps
 

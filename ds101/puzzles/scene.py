@@ -4,8 +4,6 @@ A widget sends the parts of one position at a time. The website's build stores t
 Nodes are identified by their index, and messages by their id in the model checker's table.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections import Counter
 from collections.abc import Sequence
@@ -13,10 +11,10 @@ from contextlib import suppress
 from typing import Any
 
 from ds101.explorer.schedule import PathStep
-from ds101.explorer.space import State
+from ds101.explorer.spaces.space import State
+from ds101.explorer.spaces.steps import Step
+from ds101.explorer.spaces.transitions import START
 from ds101.explorer.stepper import Move, Position, Stepper
-from ds101.explorer.steps import Step
-from ds101.explorer.transitions import START
 from ds101.model.stable_text import stable_repr
 from ds101.puzzles import wording
 from ds101.puzzles.glyphs import PALETTE, Glyph, glyphs_of, short_text

@@ -4,8 +4,6 @@ A search runs in short slices, between which the kernel can answer the player's 
 way to achieve that, but Python has no threads in a browser.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Container
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The state of a puzzle, which the player's clicks change and the views display."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal

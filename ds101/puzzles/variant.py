@@ -1,13 +1,11 @@
 """A variant of a level, in which an attack tries what the player could not do."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ds101.explorer.budgets import Budgets
-from ds101.explorer.predicates import PredicateFunction, named_predicates
+from ds101.explorer.invariants.predicates import PredicateFunction, named_predicates
 from ds101.explorer.search_config import SearchConfig
+from ds101.explorer.spaces.budgets import Budgets
 from ds101.explorer.stepper import Rules
 from ds101.model.node import Node
 

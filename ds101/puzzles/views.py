@@ -1,7 +1,5 @@
 """The data of a puzzle's three views: the player breaks the protocol, edits a fix, and steps through the attack."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from html import escape

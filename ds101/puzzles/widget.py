@@ -1,7 +1,5 @@
 """`Puzzle`, which turns the player's clicks into moves and answers each one with the data of the new position."""
 
-from __future__ import annotations
-
 from html import escape
 from time import monotonic
 from typing import Any, Self

@@ -1,13 +1,11 @@
 """The words for a game's moves, rules and budgets. In them, backticks mark code."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ds101.explorer.message_table import Envelope
-from ds101.explorer.space import Space, State
+from ds101.explorer.spaces.space import Space, State
+from ds101.explorer.spaces.steps import Step
 from ds101.explorer.stepper import Move, Rules, Stepper
-from ds101.explorer.steps import Step
 from ds101.model.stable_text import stable_repr
 from ds101.text import counted, join_names, truncate
 from ds101.trace import base_name

@@ -1,7 +1,7 @@
 """The report that a student reads after a check.
 
 - results.py        the verdicts and the points of a check
-- step_credit.py    the partial credit for the steps that work
+- step_credit.py    what each task is worth, and the partial credit for the steps that work
 - step_history.py   how far each ladder got in the previous check
 - report.py         `Report`, which presents those results
 - content.py        what a report says

@@ -6,8 +6,6 @@
 'ds101 check lab02 --only "bounded state"'
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

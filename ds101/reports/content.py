@@ -4,8 +4,6 @@ Only the first failure is explained, because it often causes the others. Every o
 its reason, and `findings` keeps its trace and its replay line. The card and the layouts arrange these pieces.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from textwrap import shorten
 from typing import TYPE_CHECKING, NamedTuple
@@ -67,7 +65,7 @@ class ReportContent(Results):
     """
 
     command: str = ""
-    debugger: Debugger | None = field(default=None, compare=False)
+    debugger: "Debugger | None" = field(default=None, compare=False)
     why_no_leads: str = ""
     verbose: bool = False
     task: int = 0

@@ -1,7 +1,5 @@
 """Display a check while it runs. The problem comes first, and the points are counted afterward."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -67,7 +65,7 @@ def display_reports(
     return report
 
 
-def display_ladder(lab: Lab, climb: Climb, warning: str = "") -> None:
+def display_ladder(lab: Lab, climb: "Climb", warning: str = "") -> None:
     """Display a ladder that no graded checks follow."""
     with open_screen(warning) as screen:
         screen.show_card(with_progress(step_card(lab, climb), climb, record_progress(lab, climb)))

@@ -1,7 +1,5 @@
 """Cut a few lines out of the student's code."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence

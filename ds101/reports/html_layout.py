@@ -1,7 +1,5 @@
 """The whole report as HTML, and the report on a feedback page. All text is escaped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from html import escape

@@ -4,8 +4,6 @@ The `KeyboardInterrupt` still propagates, with its own type. It therefore stops 
 could be read as points, and ends a script in the way that a shell expects.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -8,8 +8,6 @@ Lab 1 goes further and checks later tasks with reference implementations of the 
 this, because the library would then contain their solutions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ds101.labs.specification import Lab

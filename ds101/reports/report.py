@@ -1,7 +1,5 @@
 """The report that `judge` returns and `check` displays, with the ways to examine its failure."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
@@ -40,7 +38,7 @@ class Report(ReportContent):
         shown = (self.card or card_of(self)).evidence.debugger
         return shown.leads[0].step.number if shown and shown.leads else first_lead
 
-    def play(self) -> Player:
+    def play(self) -> "Player":
         """Animate the run that the report explains.
 
         Returns:
@@ -57,7 +55,7 @@ class Report(ReportContent):
             raise Mistake("This report does not show a run of nodes, so there is nothing to play.")
         return Player(trace, from_end=True)
 
-    def debug(self) -> Debugger:
+    def debug(self) -> "Debugger":
         """Return the debugger for the failure that the report explains, which can take a few seconds.
 
         Raises:

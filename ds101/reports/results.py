@@ -1,7 +1,5 @@
 """The results of a check: each property's verdict, the points, and the failure that a report explains."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
@@ -62,9 +60,9 @@ class Results:
     from_saved: bool = False
     is_first_showing: bool = field(default=False, kw_only=True)
     saves: bool = False
-    climbs: tuple[Climb, ...] = field(default=(), compare=False)
+    climbs: "tuple[Climb, ...]" = field(default=(), compare=False)
     current: Property | None = field(default=None, compare=False, kw_only=True)
-    unshown_climbs: tuple[Climb, ...] = field(default=(), compare=False, kw_only=True)
+    unshown_climbs: "tuple[Climb, ...]" = field(default=(), compare=False, kw_only=True)
     unscored: frozenset[str] = field(default=frozenset(), kw_only=True)
 
     def __bool__(self) -> bool:
@@ -174,18 +172,18 @@ class Results:
         """Return the number of a property's task."""
         return self.lab.task_number(self.lab.last_part_of(prop))
 
-    def climb_of(self, task: int) -> Climb | None:
+    def climb_of(self, task: int) -> "Climb | None":
         """Return the results of a task's ladder, if that was run."""
         return next((climb for climb in self.climbs if self.lab.task_number(climb.ladder.part) == task), None)
 
     @property
-    def climb_in_progress(self) -> Climb | None:
+    def climb_in_progress(self) -> "Climb | None":
         """The first ladder that the student has begun and not finished. Its next step is the problem on the card."""
         unfinished = (climb for climb in self.climbs if not climb.is_complete)
         return next((climb for climb in unfinished if climb.working or not climb.results[0].to_do), None)
 
     @property
-    def shown_climb(self) -> Climb | None:
+    def shown_climb(self) -> "Climb | None":
         """The ladder whose step is on the card. An untouched one is shown only if there is no other problem."""
         unfinished = (climb for climb in self.climbs if not climb.is_complete and not self.problem)
         return self.climb_in_progress or next(unfinished, None)

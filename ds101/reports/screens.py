@@ -1,7 +1,5 @@
 """The places where a check appears while it runs: the outputs of a notebook's cell, or a terminal."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -1,7 +1,5 @@
 """The last lines of a report: the points of the task and of the whole lab, and what the student should do next."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

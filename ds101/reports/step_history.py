@@ -1,7 +1,5 @@
 """Remember how far each ladder got, so that a card can say what an edit has changed. No score depends on this."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import sys
@@ -12,7 +10,7 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from ds101.introspection.user_code import is_user_code
-from ds101.labs.saved_files import FOLDER, IGNORE_SAVED, MAX_FILE_SIZE, create_saved_file
+from ds101.labs.saved_files import FOLDER, IGNORE_SAVED, read_saved_file, write_saved_file
 from ds101.labs.specification import Lab
 
 if TYPE_CHECKING:
@@ -38,10 +36,7 @@ class Progress(msgspec.Struct, frozen=True):
         return self.reached < (self.before or 0)
 
 
-_in_memory: dict[Path, Progress] = {}  # The records that could not be written.
-
-
-def record_progress(lab: Lab, climb: Climb, source: Path | None = None) -> Progress | None:
+def record_progress(lab: Lab, climb: "Climb", source: Path | None = None) -> Progress | None:
     """Compare a climb with the previous one of the same notebook or file, and save it. File errors are never raised.
 
     Returns:
@@ -55,11 +50,11 @@ def record_progress(lab: Lab, climb: Climb, source: Path | None = None) -> Progr
     key = _digest(source.name, getattr(part, "__name__", ""), climb.ladder.part, *titles)
     path = source.parent / FOLDER / f"steps-{lab.name}-{key}.json"
     progress = _compared(climb, _read(path, len(titles)))
-    _write(path, progress)
+    write_saved_file(path, msgspec.json.encode(progress))
     return progress
 
 
-def _compared(climb: Climb, previous: Progress | None) -> Progress:
+def _compared(climb: "Climb", previous: Progress | None) -> Progress:
     before = previous.reached if previous else None
     if climb.is_complete:
         return Progress(climb.working, before, "")
@@ -89,19 +84,8 @@ def _digest(*strings: str) -> str:
 
 
 def _read(path: Path, steps: int) -> Progress | None:
-    if path in _in_memory:
-        return _in_memory[path]
-    with suppress(OSError, ValueError, msgspec.DecodeError):
-        if path.is_file() and path.stat().st_size <= MAX_FILE_SIZE:
-            progress = msgspec.json.decode(path.read_bytes(), type=Progress)
-            if all(0 <= count <= steps for count in (progress.reached, progress.before or 0)):
-                return progress
+    with suppress(ValueError, msgspec.DecodeError):
+        progress = msgspec.json.decode(read_saved_file(path), type=Progress)
+        if all(0 <= count <= steps for count in (progress.reached, progress.before or 0)):
+            return progress
     return None
-
-
-def _write(path: Path, progress: Progress) -> None:
-    _in_memory[path] = progress
-    with suppress(OSError):
-        path.unlink(missing_ok=True)
-        create_saved_file(path, msgspec.json.encode(progress))
-        del _in_memory[path]

@@ -1,7 +1,5 @@
 """The symbols that a report shows beside its properties and steps, apart from those of the three verdicts."""
 
-from __future__ import annotations
-
 from ds101.checks.render import VERDICT_SYMBOLS
 from ds101.verdict import Verdict
 

@@ -1,7 +1,5 @@
 """The text of the whole report, which `judge` returns and a verbose check prints."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import zip_longest
 from typing import TYPE_CHECKING
@@ -24,7 +22,7 @@ def summary(report: ReportContent) -> str:
     return "\n".join(lines)
 
 
-def ladder_text(lab: Lab, climbs: Iterable[Climb]) -> str:
+def ladder_text(lab: Lab, climbs: "Iterable[Climb]") -> str:
     """Return every step of some ladders, with the whole exchange of each next step."""
     lines = []
     for climb in climbs:

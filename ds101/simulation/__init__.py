@@ -19,6 +19,7 @@ To learn how it works, read the first five files in order.
 - event_buffer.py       the recorded events
 - stdout_prefix.py      node names in front of printed output
 - determinism.py        a check that a run depends only on its seed
+- start_time.py         the clocks' first readings, which replace those that a module took at import
 - shared_memory.py      the detection of changes to variables that the nodes share
 - other_interpreter.py  calls a function under another hash seed
 - simulated_inputs.py   the system clock and the global random generator, as a handler sees them

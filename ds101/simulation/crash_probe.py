@@ -1,7 +1,5 @@
 """The hook through which a test observes the storage writes and sends of handlers, and crashes a node between them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextvars import ContextVar
 from typing import NamedTuple

@@ -14,8 +14,6 @@ in the next. The scenario therefore runs in fresh interpreters with different ha
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ds101.simulation.other_interpreter import call_with_hash_seed

@@ -1,7 +1,5 @@
 """A message in flight."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import msgspec

@@ -3,8 +3,6 @@
 An event's id is its number in the run. The buffer is bounded, and discards the oldest events when it is full.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import itemgetter
 

@@ -11,8 +11,6 @@ False
 5.0
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable
 from typing import Any

@@ -7,8 +7,6 @@
 They live in a subclass, so that a simulation without them pays nothing and `SimulatedNode` can be read without them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache, partial
 from typing import Any

@@ -5,8 +5,6 @@ the engine, not the `World` methods that were called. A replay therefore never h
 callbacks or workload generators a second time.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 

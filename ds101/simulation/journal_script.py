@@ -1,7 +1,5 @@
 """A simulation's journal, written as a Python script that reproduces the run exactly."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

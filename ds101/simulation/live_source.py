@@ -1,7 +1,5 @@
 """The adapter through which a live view drives a simulation."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stdout, suppress

@@ -5,8 +5,6 @@ can change it, which holds in two cases: all of its fields are scalars, or the n
 intact. The grader's stubs make that promise, because they only forward each message to a sandbox.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

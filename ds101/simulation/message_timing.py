@@ -4,8 +4,6 @@ An old message that arrives at a random time is usually harmless. A `TimedLink` 
 mistake it for a current one. It needs no knowledge of the protocol, because it reacts only to sends and crashes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from random import Random

@@ -1,7 +1,5 @@
 """The interface through which a simulated node uses the network, so that the two modules do not import each other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Protocol
 

@@ -4,13 +4,11 @@ The view handles clicks on a different thread than the notebook's cells, so comm
 run, so each command is written to a journal (`journal.py`), which `rewind.py` replays on a new engine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial, wraps
 from threading import RLock
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ds101.errors import Mistake
 from ds101.event import Event
@@ -22,10 +20,8 @@ from ds101.world.effects import outgoing
 from ds101.world.engine import ReplyListener
 from ds101.world.faults import Fault, Partition
 
-Method = TypeVar("Method", bound=Callable[..., Any])
 
-
-def exclusive(method: Method) -> Method:
+def exclusive[Method: Callable[..., Any]](method: Method) -> Method:
     """Make a method hold the engine's lock."""
 
     @wraps(method)
@@ -36,7 +32,7 @@ def exclusive(method: Method) -> Method:
     return cast(Method, locked)
 
 
-def journaled(name: str, method: Method) -> Method:
+def journaled[Method: Callable[..., Any]](name: str, method: Method) -> Method:
     """Make a method hold the engine's lock, and record each of its calls in the journal under this name."""
 
     @wraps(method)

@@ -4,8 +4,6 @@ The replay runs in a new simulation. The original takes over its state only afte
 events, so a failed attempt changes nothing, and the user's references to the world and its clients stay valid.
 """
 
-from __future__ import annotations
-
 import io
 from collections.abc import Sequence
 from contextlib import redirect_stdout, suppress
@@ -83,7 +81,7 @@ class Replay:
                     return
             self._advance(entry.before, inf)
             self._apply(entry)
-            engine.network.pending_errors.next()
+            engine.network.pending_errors.next()  # The original run has reported them.
         self._advance(self._checkpoint.position, last_event)
 
     def _advance(self, position: Position, last_event: float) -> None:
@@ -112,7 +110,7 @@ class Replay:
 
     def _send(self, request: Request, original: PendingCall | None) -> None:
         client = Client(self._engine, request.client)
-        with suppress(*([Mistake] if request.invalid else [])):
+        with suppress(*([Mistake] if request.invalid else [])):  # The original call has raised it.
             if original is None:
                 client.send(request.node, request.as_sent())
             else:

@@ -9,12 +9,9 @@ in between. To keep that cheap, only periods 1, 2, 4, 8 and so on compare everyt
 that are most likely to change, and only the length of a large collection.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, suppress
-from contextvars import ContextVar
+from contextlib import suppress
 from enum import Enum
 from functools import lru_cache, partial
 from itertools import count, islice
@@ -24,9 +21,12 @@ from types import BuiltinFunctionType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ds101.introspection.code_transfer import Reference
+from ds101.introspection.real_inputs import MONITOR, SAMPLES
 from ds101.introspection.shared_variables import Reach, Variable, is_special
 from ds101.introspection.state import IMMUTABLE, MUTABLE
 from ds101.introspection.substitutes import DEFAULT_GENERATOR, Substitution
+from ds101.model.mode import current_mode
+from ds101.simulation.start_time import on_simulated_clock
 from ds101.text import join_names
 
 MAX_LIKELY = 12  # Every period compares this many namespaces, and at least as many mutable objects.
@@ -40,26 +40,7 @@ MAX_REPLACED = 8  # A cached program is scanned again once this many of its valu
 
 Reading = dict[Any, Any] | list[Any]  # The contents of a namespace, or any other sequence of values to compare.
 
-_is_isolated = ContextVar("are_nodes_isolated", default=True)
 _CODE = (type, FunctionType, BuiltinFunctionType, ModuleType)
-
-
-@contextmanager
-def without_isolation() -> Iterator[None]:
-    """Let simulated nodes use the variables, the clock and the generators of this process as they are.
-
-    A lab needs this, because its harness may share memory on purpose, and its checks only note such uses in a solution.
-    """
-    token = _is_isolated.set(False)
-    try:
-        yield
-    finally:
-        _is_isolated.reset(token)
-
-
-def are_nodes_isolated() -> bool:
-    """Return False inside `without_isolation`."""
-    return _is_isolated.get()
 
 
 def describe_sharing(names: Iterable[str]) -> str:
@@ -74,41 +55,45 @@ def describe_sharing(names: Iterable[str]) -> str:
 class _Probe(NamedTuple):
     name: str  # As in `Variable`, `{}` stands for the name of an attribute.
     read: Callable[[], Reading]
+    cached: tuple[str, ...] = ()  # Like `functools.cache`, a `cached_property` may store its first result.
 
 
 class SharedMemoryWatch:
     """The observer of one simulation's shared variables.
 
     Attributes:
+        program: The nodes' variables, or None if they are not watched.
         changed: The names of the variables that the nodes have changed.
         substitution: What replaces the clocks and generators in the variables, or None if they hold none.
     """
 
     def __init__(self, classes: Iterable[type], reachable: Iterable[Reference]) -> None:
-        self._program: _Program | None = None
+        self.program: _Program | None = None
         self.changed: dict[str, None] = {}
         self.substitution: Substitution | None = None
-        if are_nodes_isolated():
+        if current_mode().isolates_nodes:
             with suppress(Exception):  # No object of the user's, however unusual, may make a diagnostic fail the run.
-                self._program = _program_of(tuple(dict.fromkeys(classes)), reachable)
-                self.changed = self._program.changed
-                self.substitution = self._program.substitution
+                self.program = _program_of(tuple(dict.fromkeys(classes)), reachable)
+                self.changed = self.program.changed
+                self.substitution = self.program.substitution
         self._periods = 0
         self._before: list[tuple[_Probe, Reading]] | None = None
         self._changed_probes: set[_Probe] = set()
 
     def begin_period(self) -> None:
         """Read the variables before a handler runs, unless a period has already begun."""
-        if self._before is not None or self._program is None:
+        if next(SAMPLES):
+            MONITOR.switch_on()
+        if self._before is not None or self.program is None:
             return
         self._periods += 1
         self._before = []
-        with suppress(Exception):  # Another thread may be changing a collection.
+        with suppress(Exception):  # Another thread may be changing a collection. The next period compares it again.
             if self._periods.bit_count() == 1:
-                self._program.add_replaced_values()
-                probes = self._program.probes
+                self.program.add_replaced_values()
+                probes = self.program.probes
             else:
-                probes = [probe for probe in self._program.likely if probe not in self._changed_probes]
+                probes = [probe for probe in self.program.likely if probe not in self._changed_probes]
             self._before = [(probe, probe.read()) for probe in probes]
 
     def end_period(self) -> None:
@@ -146,7 +131,7 @@ class _Program(Reach):
         substitution = Substitution(self)
         for variable in self.variables:
             contents = {key: value for key, value in variable.read().items() if not _has_own_state(value)}
-            substitution.add(variable, contents)
+            substitution.add(variable, contents, partial(on_simulated_clock, names=self.names))
         self.substitution = substitution if substitution.is_needed else None
 
     def add_replaced_values(self) -> None:
@@ -159,6 +144,10 @@ class _Program(Reach):
                     self.add(value, variable.name_of(key))
 
     def _parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
+        with suppress(Exception):  # An object that resists inspection is skipped, like a library's, but no other is.
+            yield from self._watched_parts(value, name)
+
+    def _watched_parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
         kind = type(value)
         if len(self.probes) >= MAX_VARIABLES or issubclass(kind, type(Enum)):  # A `Flag` caches its combinations.
             return
@@ -185,7 +174,7 @@ class _Program(Reach):
             yield from super()._parts(value, name)
 
     def _variable(self, variable: Variable) -> Iterator[tuple[Any, str]]:
-        probe = _Probe(variable.name, variable.read)
+        probe = _Probe(variable.name, variable.read, variable.cached)
         self.probes.append(probe)
         if len(self.likely) < MAX_LIKELY and any(_is_data(*entry) for entry in variable.read().items()):
             self.likely.append(probe)
@@ -244,4 +233,5 @@ def _changes(probe: _Probe, before: Any) -> list[str]:
         return []
     missing = object()
     keys = [key for key in before | after if before.get(key, missing) is not after.get(key, missing)]
+    keys = [key for key in keys if key in before or key not in probe.cached]
     return [probe.name.replace("{}", key) for key in keys if not is_special(key)]

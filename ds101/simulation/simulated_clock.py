@@ -16,8 +16,6 @@ False
 True
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf, ulp
 

@@ -21,8 +21,6 @@ A simulation has the same methods as a `Cluster`, with the same semantics. Virtu
 that wait (`call`, `run`, `wait` and `wait_until`), and idle time is skipped, so ten minutes can pass in a moment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
@@ -109,7 +107,7 @@ class Simulation(World):
         """The virtual time, in seconds since the simulation began."""
         return self._simulated.queue.now
 
-    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None, autoplay: bool = False) -> Live:
+    def live(self, *, fields: Sequence[str] | None = None, slow: float | None = None, autoplay: bool = False) -> "Live":
         """Show the simulation as an animated view in which you can click nodes, links and messages.
 
         Args:

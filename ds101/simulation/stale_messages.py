@@ -5,8 +5,6 @@ a node that sends a request may receive an old reply, and a node that is sent so
 older. Rare message types trigger more often than common ones, so that heartbeats do not crowd out everything else.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from math import sqrt
 from random import Random

@@ -1,8 +1,8 @@
 """The limits that turn a run without end, such as two nodes that keep replying to each other, into an error."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
+
+import msgspec
 
 from ds101.errors import MessageStorm, TooMuchSentError
 from ds101.simulation.simulated_network import SimulatedNetwork
@@ -40,9 +40,13 @@ class StormLimits:
 
     def bytes_error(self, network: SimulatedNetwork, max_bytes: int) -> MessageStorm:
         """Return the error for a run that has sent too many bytes."""
+        sends = [(entry[7], entry[8]) for entry in network.record.entries if entry[0] == "send"]  # Types and bodies.
+        name, body = max(sends, key=lambda send: len(send[1]), default=("", b"{}"))
+        fields = msgspec.json.decode(body, type=dict[str, msgspec.Raw])
+        largest = f" The largest field was `{name}.{max(fields, key=lambda key: len(fields[key]))}`." if fields else ""
         return TooMuchSentError(
             f"More than {max_bytes / 1e6:,.0f} MB had been sent after {network.queue.now:.2f} s. Look for "
-            "messages that keep growing or that are resent without end."
+            f"messages that keep growing or that are resent without end.{largest}"
         )
 
     def check_events(self, network: SimulatedNetwork) -> None:

@@ -4,7 +4,6 @@
 - progress.py        reading the student's progress from the notebooks in the copy
 - stored_notebooks.py  reading the results and generated text that earlier releases saved without metadata
 - paths.py           the student's choice of a path through the course, and where to continue
-- next_task.py       the heading of a lab's first unfinished task
 - place.py           the cell at which the student continues a chapter or lab
 - home_page.py       the text of the home page
 - server.py          serving the home page in JupyterLab

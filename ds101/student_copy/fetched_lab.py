@@ -4,8 +4,6 @@ To tell the student's changes from the instructor's, each released notebook is a
 originals and the backups are next to the lab's folder, because everything inside that folder is submitted.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator
@@ -76,7 +74,8 @@ class FetchedLab:
             return self._update_notebook(name, notebook)
         if path.is_file() and _digest(path.read_bytes()) not in (self._fetched_digest(name), _digest(content)):
             corrected = path.with_name(f"{path.stem}-corrected{path.suffix}")
-            self._back_up(corrected)
+            if corrected.is_file() and corrected.read_bytes() != content:  # An interrupted fetch may have written it.
+                self._back_up(corrected)
             write_file(corrected, content)
             return f"You have changed {name}, so it was kept. The new version is {corrected.name}."
         write_file(path, content)

@@ -4,8 +4,6 @@ The page is never written to disk. The server generates it whenever JupyterLab r
 and `workbench/src/home.ts` reads it again whenever it is shown.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re
@@ -22,6 +20,8 @@ from ds101.student_copy.place import place_in
 from ds101.student_copy.progress import Part
 
 PATH_URL = "ds101/path"
+# JupyterLab does not find a heading's own anchor if it is not yet rendered, or if it has a "·".
+CELL_FRAGMENT = "#cell-id="
 DUE_DATE = re.compile(r"- \*\*(.+?)\*\*: (.*)")
 BUTTON_STYLE = "display: inline-block; padding: 12px 20px; border-radius: 6px; background-color: #1565c0; color: white"
 ASSIGNMENT_LIST = "*Nbgrader → Assignment List*"
@@ -53,7 +53,8 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
     journey = read_journey(folder, chapters)
     blocks = [
         "# Distributed systems: your course",
-        _continue_link(journey, folder),
+        *(f"> **Warning:** {_with_code(part.damage)}" for part in journey.paths[FULL] if part.damage),
+        *_continue_links(journey, folder),
         journey.summary,
         *_puzzles(journey, folder),
         *_glossary_link(folder, chapters),
@@ -76,29 +77,23 @@ def home_page(folder: Path, chapters: str, base_url: str = "/", *, on_hub: bool 
     return "\n\n".join(blocks) + "\n"
 
 
-def _continue_link(journey: Journey, folder: Path) -> str:
-    if not (part := journey.upcoming):
-        if not journey.parts:
-            return "There are no notebooks yet."
-        completed = f"**You have completed {PATH_NAMES[journey.path]}.**"
-        if not journey.onward:
-            return completed
-        return f"{completed}\n\n{_button('Continue with', journey.onward, journey, folder)}"
-    if part.missing:
-        return f"**{_as_text(_label(part))}:** {part.missing}"
-    verb = "Continue with" if any(part.saved_at for part in journey.parts) else "Start with"
-    return _button(verb, part, journey, folder)
+def _continue_links(journey: Journey, folder: Path) -> Iterator[str]:
+    part, upcoming, path = journey.current, journey.upcoming, PATH_NAMES[journey.path]
+    if not upcoming:
+        yield f"**You have completed {path}.**" if journey.parts else "There are no notebooks yet."
+    if part and part.missing:
+        yield f"**{_as_text(_label(part))}:** {part.missing}"
+    elif part:
+        yield _button(part, journey, folder)
+    if upcoming and upcoming != part:
+        yield f"Next on {path}: {_link(_label(upcoming), upcoming, journey, folder)}."
 
 
-def _button(verb: str, part: Part, journey: Journey, folder: Path) -> str:
-    name, address = _label(part), _address(part, folder)
-    if cell := place_in(part, journey):
-        # JupyterLab does not find a heading's own anchor if it is not yet rendered, or if it has a "·".
-        address = f"{address.partition('#')[0]}#cell-id={quote(cell, errors='replace')}"
-    elif part.is_partly_read:
-        name = f"the rest of {name}"
-    elif part.start:
-        name = f'{name}, from "{part.start}"'
+def _button(part: Part, journey: Journey, folder: Path) -> str:
+    verb = "Continue with" if any(other.saved_at for other in journey.paths[FULL]) else "Start with"
+    name, address = _label(part), _address(part, journey, folder)
+    if CELL_FRAGMENT not in address and (part.is_partly_read or part.start):
+        name = f"the rest of {name}" if part.is_partly_read else f'{name}, from "{part.start}"'
     return f'<p><a href="{address}" style="{BUTTON_STYLE}"><big><b>{verb} {_as_text(name)} →</b></big></a></p>'
 
 
@@ -106,7 +101,7 @@ def _puzzles(journey: Journey, folder: Path) -> Iterator[str]:
     """Point a student who has finished their path to the chapters with puzzles."""
     chapters = [part for part in journey.paths[FULL] if part.name in PUZZLE_CHAPTERS]
     if chapters and not journey.upcoming:
-        links = ", ".join(f"[{_as_text(part.title)}]({_address(part, folder)})" for part in chapters)
+        links = ", ".join(_link(part.title, part, journey, folder) for part in chapters)
         yield f"These chapters have **puzzles**, in which you play the network and break a protocol: {links}."
 
 
@@ -151,23 +146,20 @@ def _table(journey: Journey, parts: list[Part], folder: Path) -> str:
     for part in parts:
         if part.is_done:
             status = "✓ Complete"
-        elif part.saved_at or part.note:
-            status = "Started"
+        elif part.damage or part.missing:
+            status = "Damaged" if part.damage else "Missing"
         else:
-            status = ""
-        link = f"[{_as_text(_label(part))}]({_address(part, folder)})"
+            status = "Started" if part.saved_at or part.note else ""
+        link = _link(_label(part), part, journey, folder)
         if part.stop and part.stop.extent:
             link += f", {_as_text(part.stop.extent)}"
         estimated = part.stop or journey.units.get(part.name)
         duration = estimated.duration if estimated else ""
         detail = part.detail if part.saved_at or part.unit == "points" or not part.total else ""
-        if part.missing:
-            status, link = "Missing", _as_text(_label(part))
-        elif not part.name.isdecimal() and (part.saved_at or part.is_copy or part.note):
+        if not (part.missing or part.name.isdecimal()) and (part.saved_at or part.is_copy or part.note):
             detail = f"{part.detail}. {_files_to_submit(part.file, folder)}"
         if part.note:
-            note = _as_text(part.note.replace("`", '"'))
-            detail += f"<br>**{note}**"
+            detail += f"<br>**{_with_code(part.note)}**"
         rows.append(f"| {status} | {link} | {duration} | {detail} |")
     return "\n".join(rows)
 
@@ -232,8 +224,19 @@ def _label(part: Part) -> str:
     return f"Chapter {part.name}: {part.title}" if part.name.isdecimal() else f"{part.title} ({part.name})"
 
 
-def _address(part: Part, folder: Path) -> str:
-    return quote(part.file.relative_to(folder).as_posix(), errors="replace") + heading_fragment(part.start)
+def _link(text: str, part: Part, journey: Journey, folder: Path) -> str:
+    return _as_text(text) if part.missing else f"[{_as_text(text)}]({_address(part, journey, folder)})"
+
+
+def _address(part: Part, journey: Journey, folder: Path) -> str:
+    """Return the address of the place at which the student continues a part."""
+    cell = place_in(part, journey)
+    fragment = CELL_FRAGMENT + quote(cell, errors="replace") if cell else heading_fragment(part.start)
+    return quote(part.file.relative_to(folder).as_posix(), errors="replace") + fragment
+
+
+def _with_code(message: str) -> str:
+    return re.sub(r"&#96;(.*?)&#96;", r"<code>\1</code>", _as_text(message))
 
 
 def _as_text(text: str) -> str:

@@ -5,14 +5,16 @@ The links change only on their way to the browser and back, because Git and the 
 released one.
 """
 
-from __future__ import annotations
-
 import re
+import sys
+from contextlib import contextmanager
+from io import BytesIO, StringIO
 from pathlib import Path
 from typing import Any
 
 from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
 
+from ds101.atomic_write import save_file
 from ds101.student_copy.start import CHAPTERS_IN_CLONE, existing_chapters_folder
 
 ORIGINAL = "](../../course/"
@@ -22,7 +24,7 @@ CHAPTER_LINK = re.compile(re.escape(ORIGINAL) + r"(?=\d\d-[^/)]*\.ipynb)")
 
 
 class OwnChapterLinks(AsyncLargeFileManager):
-    """Jupyter's usual file manager, except for the links from labs to chapters."""
+    """Jupyter's usual file manager, except for the links from labs to chapters, and for atomic saves."""
 
     async def get(
         self,
@@ -46,6 +48,15 @@ class OwnChapterLinks(AsyncLargeFileManager):
             cell["source"] = "".join(cell["source"]).replace(REDIRECTED, ORIGINAL)
         manager: Any = super()
         return await manager.save(model, path)
+
+    if sys.platform != "win32":  # There, any program that is reading the file would make a save fail.
+
+        @contextmanager
+        def atomic_writing(self, os_path: str, text: bool = True, **_: object) -> Any:
+            """Replace a file in one step. Jupyter would overwrite it in place, and does not always undo a failure."""
+            yield (buffer := StringIO() if text else BytesIO())
+            with self.perm_to_403(os_path):
+                save_file(os_path, buffer.getvalue())
 
 
 def _text_cells(model: dict[str, Any], path: str) -> list[dict[str, Any]]:

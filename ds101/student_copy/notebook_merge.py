@@ -5,8 +5,6 @@ stay after the cell that they followed. If both have changed a cell, both versio
 to locked cells are dropped, because grading ignores those too.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import json
@@ -38,7 +36,7 @@ def parse_notebook(content: bytes) -> Notebook | None:
             cell["cell_type"], cell["source"] = str(cell["cell_type"]), "".join(cell["source"])
             cell["metadata"] = dict(cell.get("metadata") or {})
             _name(cell)
-    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+    except ValueError, LookupError, TypeError, AttributeError, RecursionError:
         return None
     return notebook
 
@@ -100,7 +98,7 @@ def _is_restyled(old: Cell, new: Cell) -> bool:
     try:
         old_code, old_annotations = _code_and_annotations(old["source"])
         new_code, new_annotations = _code_and_annotations(new["source"])
-    except (SyntaxError, ValueError, RecursionError):
+    except SyntaxError, ValueError, RecursionError:
         return False
     if old_code != new_code or _comment_words(old["source"]) != _comment_words(new["source"]):
         return False

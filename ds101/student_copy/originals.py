@@ -1,7 +1,5 @@
 """Restoring a renamed or deleted lab, from the originals in a bundle or from Git in a clone."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterable, Iterator
@@ -24,15 +22,16 @@ def restore_labs(folder: Path, notebooks: Iterable[str]) -> Iterator[str]:
         if os.path.lexists(folder / notebook):
             continue
         try:
-            for name, content in _original_files(folder, notebook.rpartition("/")[0]):
+            originals = dict(_original_files(folder, notebook.rpartition("/")[0]))
+            for name in sorted(originals, key=notebook.__eq__):  # The notebook comes last, as it marks a complete lab.
                 if not os.path.lexists(folder / name):
-                    write_file(folder / name, content)
-        except (OSError, subprocess.CalledProcessError):
+                    write_file(folder / name, originals[name])
+        except OSError, subprocess.CalledProcessError:
             pass  # The course must open anyway, and the message below says what to do.
         if (folder / notebook).is_file():
             yield f"Restored {notebook}, which was missing. None of your files were changed."
         else:
-            yield f"Cannot restore {notebook}. Unpack the course into another folder, and copy the file from there."
+            yield f"Cannot restore {notebook}. Free some disk space and restart, or copy it from a fresh download."
 
 
 def _bundled(folder: Path, pattern: str) -> list[str]:

@@ -4,49 +4,42 @@
 because every kernel starts counting at 1.
 """
 
-from __future__ import annotations
-
-import json
+import re
 from contextlib import suppress
 
+from ds101.checking.cell_definitions import definitions_in
 from ds101.errors import Mistake
-from ds101.sections import bounds, located, required_code
-from ds101.student_copy.next_task import next_task_cell
+from ds101.labs.specification import find_lab
+from ds101.sections import bounds, headings, required_code
 from ds101.student_copy.paths import FULL, Journey
 from ds101.student_copy.progress import Cell, Part, pending_code
-
-PLACE_KEY = "ds101_place"
 
 
 def place_in(part: Part, journey: Journey) -> str:
     """Return the ID of the cell at which the student continues, or "" for the heading `part.start`."""
-    if not (part.saved_at or part.is_edited):
+    cells, cursor = part.cells, part.cursor
+    if not part.saved_at and cursor is None:
         return ""
-    with suppress(OSError, ValueError, LookupError, TypeError, AttributeError, Mistake):  # The file may be damaged.
-        notebook = json.loads(part.file.read_bytes())
-        cells = notebook["cells"]
-        ids = [cell["id"] for cell in cells]
-        recorded = notebook.get("metadata", {}).get(PLACE_KEY)
-        cursor = ids.index(recorded) if recorded in ids else None
-        if part.unit != "points":
+    with suppress(ValueError, LookupError, TypeError, AttributeError, Mistake):  # The file may be malformed.
+        # Run All leaves the cursor below all work. A changed task comes before the experiments and the questions.
+        is_work = _is_check if part.is_outdated else _is_work
+        if part.unit != "points" and not part.is_done:
             index = _place_in_chapter(cells, cursor, part, journey)
-            return "" if index is None else str(ids[index])
-        # Run All leaves the cursor at the end of the notebook, below all tasks and questions.
-        if cursor is not None and any(map(_is_graded, cells[cursor:])):
-            return str(recorded)
-        return next_task_cell(cells, part.name)
+        elif cursor is not None and any(map(is_work, cells[cursor:])):
+            index = cursor
+        else:
+            index = _task_heading(cells, part.name, part.next_task) if part.next_task else None
+        return "" if index is None else str(cells[index]["id"])
     return ""
 
 
 def _place_in_chapter(cells: list[Cell], cursor: int | None, part: Part, journey: Journey) -> int | None:
     """Return the cursor if work remains below it, or else the place that the outputs suggest."""
+    end = bounds(cells, part.stop)[1].cell if part.stop else None
+    if part.has_cursor and any(map(_is_work, cells[cursor:end])) and not _has_moved_on(part, journey):
+        return cursor
     required = [cells.index(cell) for cell in required_code(cells, journey.units.get(part.name), part.stop)]
     pending = sorted(set(required) & set(map(cells.index, pending_code(cells))))
-    questions = [index for index, cell in enumerate(cells) if part.unanswered and _is_graded(cell)]  # lab00 has some.
-    first = bounds(cells, part.stop)[0].cell if part.stop else 0
-    last = max(pending + questions, default=-1)
-    if cursor is not None and first <= cursor <= last and not _has_moved_on(cells, cursor, part, journey):
-        return cursor
     executed = [index for index in required if cells[index].get("execution_count")]
     if part.is_partly_read or not (pending and executed):
         return None
@@ -58,12 +51,35 @@ def _place_in_chapter(cells: list[Cell], cursor: int | None, part: Part, journey
     return previous if target in executed else previous + 1
 
 
-def _has_moved_on(cells: list[Cell], cursor: int, part: Part, journey: Journey) -> bool:
+def _task_heading(cells: list[Cell], lab_name: str, number: int) -> int | None:
+    """Find the heading with a task's number, or else the last one between the previous answer and the task's own."""
+    titles = [(heading.title, heading.position.cell) for heading in headings(cells)]
+    for title, index in titles:
+        if re.match(rf"Task {number}\b", title):
+            return index
+    lab, previous = find_lab(lab_name), 0
+    names = {name for name in lab.parts if lab.task_number(name) == number}
+    for answer, cell in enumerate(cells):
+        if cell["cell_type"] == "code" and _role(cell).get("solution"):
+            if names.intersection(definitions_in("".join(cell["source"]))):
+                return max((index for _, index in titles if previous <= index < answer), default=answer)
+            previous = answer
+    return None
+
+
+def _has_moved_on(part: Part, journey: Journey) -> bool:
     """Return whether the cursor is in a completed stop, after which the student went on to another notebook."""
-    finished = [bounds(cells, located(cells, stop.stop)) for stop in part.stops if stop.stop and stop.is_done]
-    is_in_finished = any(start.cell <= cursor <= end.cell for start, end in finished)
+    is_in_finished = any(stop.is_done and stop.has_cursor for stop in part.stops)
     return is_in_finished and any(other.saved_at > part.saved_at for other in journey.paths[FULL])
 
 
-def _is_graded(cell: Cell) -> bool:
-    return bool(cell.get("metadata", {}).get("nbgrader", {}).get("grade"))
+def _is_work(cell: Cell) -> bool:
+    return cell["cell_type"] == "code" or bool(_role(cell).get("grade"))
+
+
+def _is_check(cell: Cell) -> bool:
+    return cell["cell_type"] == "code" and bool(_role(cell).get("grade"))
+
+
+def _role(cell: Cell) -> Cell:
+    return dict(cell.get("metadata", {}).get("nbgrader", {}))

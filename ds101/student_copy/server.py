@@ -1,7 +1,5 @@
 """The parts of a student's Jupyter server that ds101 replaces: the file manager and the list of kernels."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import re

@@ -5,14 +5,12 @@ text are recognized by their wording. The patterns describe files that already e
 the current wording.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ds101.build_metadata import PredictionResult
-from ds101.labs.specification import Lab
+from ds101.labs.specification import find_lab
 
 # Up to release 0.18, a report has its points only in its text.
 REPORT_HEADER = re.compile(r"^(lab\d\d): \d+ of \d+ points", re.M)
@@ -67,13 +65,13 @@ def says_solved(check: Mapping[str, Any], *, has_card: bool) -> bool:
     return bool(SOLVED.search(text))
 
 
-def printed_points(cell: Mapping[str, Any], lab: Lab) -> dict[str, int]:
+def printed_points(cell: Mapping[str, Any], lab: str) -> dict[str, int]:
     """Return the points in the text of a cell's report, by the property's title."""
-    # Depending on its release, a report shows a property's title or its display name.
-    titles = {label: prop.title for prop in lab.properties for label in (prop.title, prop.display_name)}
     earned = {}
     for output in plain_outputs(cell):
-        if lab.name in REPORT_HEADER.findall(output):
+        if lab in REPORT_HEADER.findall(output):
+            # Depending on its release, a report shows a property's title or its display name.
+            titles = {prop.display_name: prop.title for prop in find_lab(lab).properties}
             for label, points in PROPERTY_LINE.findall(output):
                 earned[titles.get(label, label)] = int(points or 0)
     return earned

@@ -1,7 +1,5 @@
 """Keep nbgrader from submitting a notebook that lacks the latest code of the student's Python file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 
@@ -13,8 +11,8 @@ def guarded(submit: Any) -> type:
 
     def init_src(self: Any) -> None:
         submit.init_src(self)
-        # The workbench's copies are in the lab's folder if JupyterLab was started there.
-        self.coursedir.ignore = [*self.coursedir.ignore, "notebook-versions"]
+        # The workbench's copies are in the lab's folder if JupyterLab was started there. A kill leaves `.part` files.
+        self.coursedir.ignore = [*self.coursedir.ignore, "notebook-versions", ".*.part"]
         folder = Path(self.src_path)
         # A mere warning would not appear in JupyterLab's list of assignments.
         if warning := warning_in_folder(folder.name.partition("-")[0], folder):

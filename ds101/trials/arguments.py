@@ -6,11 +6,9 @@ Traceback (most recent call last):
 ds101.errors.Mistake: unit=-1 is not valid. Use a finite number above 0.
 """
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from math import inf
 from numbers import Integral, Real
@@ -27,17 +25,12 @@ _short = reprlib.Repr()
 _short.maxother = 60
 
 
-@contextmanager
-def tolerating_mistakes(messages: list[str]) -> Iterator[None]:
+def tolerating_mistakes(messages: list[str]) -> AbstractContextManager[object]:
     """Add the mistakes of `tolerable` blocks to a list instead of raising them.
 
     A lab generates its trials this way, because a student must not lose points for a mistake of the lab's author.
     """
-    token = _tolerated.set(messages)
-    try:
-        yield
-    finally:
-        _tolerated.reset(token)
+    return _tolerated.set(messages)
 
 
 @contextmanager

@@ -1,7 +1,5 @@
 """The calling convention for the checks of trials, and the line that applies one again."""
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@
 38 of 40 operations completed; 5 crashes injected, but no pause; no trial abandoned or inconclusive
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
@@ -15,11 +13,13 @@ from ds101.event import Event
 from ds101.history import Operation
 from ds101.simulation.shared_memory import describe_sharing
 from ds101.text import counted, join_names
-from ds101.trials.fault_actions import NO_RESTART, FaultKindName, action_of
-from ds101.trials.fault_timeline import LinkFault, fault_of
+from ds101.trials.fault_actions import Crash, FaultKindName, NoRestart
+from ds101.trials.fault_event import ACTIONS
+from ds101.trials.faults.fault_timeline import LinkFault, fault_of
+from ds101.trials.faults.lasting_crashes import audit_of_survivors, doomed_nodes
 from ds101.trials.handler_errors import has_handler_error
-from ds101.trials.lasting_crashes import doomed_nodes
 from ds101.trials.trial import ANY_FAULT, Run, Trial
+from ds101.trials.workload import AdaptiveRequest
 from ds101.world.faults import Partition
 
 EVENT_KINDS = {
@@ -48,7 +48,10 @@ class Evidence:
         exceptions: The number of trials that ended early with an error in a handler.
         requests: The types of the requests that clients sent.
         answered: Those of the types of which at least one request received a reply.
+        real_input: A description of a real clock or generator that a handler read, if there is one.
         shared_variables: The variables that the simulated nodes share, and changed in these or earlier runs.
+        unaudited: The number of trials that were checked although a request of their audit was never sent.
+        order_doubt: The reason that the runs may differ under another hash seed, or an empty string.
     """
 
     trials: int = 0
@@ -63,7 +66,10 @@ class Evidence:
     exceptions: int = 0
     requests: tuple[str, ...] = ()
     answered: tuple[str, ...] = ()
+    real_input: str = field(default="", kw_only=True)
     shared_variables: tuple[str, ...] = ()
+    unaudited: int = 0
+    order_doubt: str = ""
 
     @property
     def unanswered(self) -> tuple[str, ...]:
@@ -90,7 +96,10 @@ class Evidence:
             exceptions=self.exceptions + other.exceptions,
             requests=_distinct([*self.requests, *other.requests]),
             answered=_distinct([*self.answered, *other.answered]),
+            real_input=self.real_input or other.real_input,
             shared_variables=_distinct([*self.shared_variables, *other.shared_variables]),
+            unaudited=self.unaudited + other.unaudited,
+            order_doubt=self.order_doubt or other.order_doubt,
         )
 
     def __str__(self) -> str:
@@ -101,6 +110,7 @@ class Evidence:
             "abandoned": self.abandoned,
             "inconclusive": self.inconclusive,
             "ended by an exception": self.exceptions,
+            "not fully audited": self.unaudited,
         }
         unusual = [f"{counted(count, 'trial')} {outcome}" for outcome, count in outcomes.items() if count]
         clauses.append(", ".join(unusual) or "no trial abandoned or inconclusive")
@@ -112,6 +122,8 @@ class Evidence:
             return "There were no trials. An iterator over trials can be used only once."
         if self.shared_variables:
             return describe_sharing(self.shared_variables)
+        if self.real_input or self.order_doubt:
+            return self.real_input or self.order_doubt
         if self.operations and not self.completed:
             return (
                 f"The clients made {counted(self.operations, 'call')}, but no call completed. "
@@ -121,6 +133,12 @@ class Evidence:
             return (
                 f"No {join_names(self.unanswered, 'or')} request completed in any run. "
                 "Make the nodes reply, give the calls a longer timeout, or run more trials."
+            )
+        if self.unaudited:
+            return (
+                f"The audit was incomplete in {self.unaudited:,} of {counted(self.trials, 'trial')}, because a node "
+                "was dead and no survivor had its class, or because a stall or an exception came first. "
+                "Send each request of the audit to a node that survives, and check that the nodes reply."
             )
         if not self.steps:
             return "No handler ran. Give the clients operations, or send a message or set a timer in start."
@@ -167,10 +185,11 @@ def evidence_of(trial: Trial, run: Run) -> Evidence:
     completed = [operation for operation in run.history if operation.outcome == "ok"]
     if trial.script is not None:  # A redirect completes nothing.
         completed = [operation for operation in completed if trial.script.is_reply(operation.reply)]
-    lasting = {step.fault for step in trial.faults.steps if step.verb == NO_RESTART}
-    scheduled = (
-        action_of(step.verb).kind for step in trial.faults.steps if step.verb != "crash" or step.fault not in lasting
-    )
+    # A crash that lasts counts only as a permanent crash, which is the kind of its `NoRestart`.
+    lasting = {step.fault for step in trial.faults.steps if isinstance(step.action, NoRestart)}
+    declaring = (step for step in trial.faults.steps if not (isinstance(step.action, Crash) and step.fault in lasting))
+    scheduled = (ACTIONS[step.verb].kind for step in declaring)
+    is_abandoned = run.error is not None and not has_handler_error(run)
     return Evidence(
         trials=1,
         operations=len(run.history),
@@ -179,19 +198,34 @@ def evidence_of(trial: Trial, run: Run) -> Evidence:
         faults=dict(sorted(faults.items())),
         declared_faults=_distinct([*trial.declared.fault_kinds, *filter(None, scheduled)]),
         effective_faults=_distinct(kind for kind in faults if kind not in NETWORK_KINDS or _affects_message(run, kind)),
-        abandoned=int(run.error is not None and not has_handler_error(run)),
+        abandoned=int(is_abandoned),
         exceptions=int(has_handler_error(run)),
         requests=_request_types(run.history),
         answered=_request_types(completed),
+        real_input=run.real_input,
         shared_variables=_distinct(run.shared_variables),
+        unaudited=int(not is_abandoned and _lacks_audit(trial, run)),
     )
 
 
+def _lacks_audit(trial: Trial, run: Run) -> bool:
+    """Return whether some request of the audit went to no node. A check of its replies would then hold vacuously."""
+    if trial.script is not None:  # A stall ends the script before the adversary's last reads.
+        return has_handler_error(run) or any(audit.unanswered is not None for audit in run.audits)
+    planned = [call.request for _, calls in trial.audit for call in calls]
+    adapted = audit_of_survivors(trial.audit, doomed_nodes(trial.faults.steps) - run.states.keys(), run.classes)
+    kept = [call.request for _, calls in adapted for call in calls]
+    auditors = dict(trial.audit)
+    sent = [operation.request for operation in run.history if operation.client in auditors]
+    # An adaptive request is sent in another form, so only the number of calls shows that it was.
+    sent += [request for request in kept if isinstance(request, AdaptiveRequest) and len(sent) >= len(kept)]
+    return any(request not in sent for request in planned)
+
+
 def noting_sharing(failure: CheckResult, run: Run) -> CheckResult:
-    """Add to a failure that the nodes changed a shared variable, which may be its cause."""
-    if not run.shared_variables:
-        return failure
-    return replace(failure, headline=f"{failure.headline} {describe_sharing(run.shared_variables)}".lstrip())
+    """Add to a failure that the nodes changed a shared variable or read a real input, which may be its cause."""
+    note = describe_sharing(run.shared_variables) if run.shared_variables else run.real_input
+    return replace(failure, headline=f"{failure.headline} {note}".lstrip()) if note else failure
 
 
 def _with_permanent_crashes(faults: Counter[str], trial: Trial, run: Run) -> Counter[str]:

@@ -9,16 +9,14 @@
 The fault types in `ds101.trials.fault_types` generate the events of random schedules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.trials.fault_actions import EndFault, action_of, injection
-from ds101.trials.fault_event import FaultEvent
+from ds101.trials.fault_actions import EndFault, Ending, Outage, apply
+from ds101.trials.fault_event import ACTIONS, FaultEvent
 from ds101.units import Seconds
 from ds101.world import World
 
@@ -38,16 +36,19 @@ class FaultSchedule:
         On real processes, an event takes time, and a restart can take seconds. The later events, the clients' calls
         and timeouts, and the end of the current wait are all postponed by that time. The nodes keep running.
         """
-        active: dict[int, EndFault] = {}
+        active: dict[int, EndFault] = {}  # By the number of the fault.
+
+        def inject(step: FaultEvent) -> None:
+            if step.fault in active and isinstance(step.action, Ending):
+                active.pop(step.fault)()
+            if end := apply(world, step.action):
+                active[step.fault] = end
+
         # This covers every event, because even a crash may have to wait while another cluster starts a process.
         run_untimed = getattr(world._engine, "run_untimed", None)  # A simulation's events take no time.
         for step in self.steps:
-            inject = injection(world, step, active)
-            world.later(step.at, partial(run_untimed, inject) if run_untimed else inject)
-
-    def without(self, fault: int) -> FaultSchedule:
-        """Return a copy of the schedule without the fault that has this number."""
-        return FaultSchedule(tuple(step for step in self.steps if step.fault != fault), self.seconds)
+            act = partial(inject, step)
+            world.later(step.at, partial(run_untimed, act) if run_untimed else act)
 
     @property
     def faults(self) -> Sequence[int]:
@@ -57,8 +58,8 @@ class FaultSchedule:
 
 def begin_and_end(begin: Seconds, end: Seconds, verb: str, *arguments: Any, number: int = 1) -> Iterator[FaultEvent]:
     """Yield the event that begins a fault and the event that ends it."""
-    action = action_of(verb)
-    if not action.ended_by:
+    first = FaultEvent(begin, verb, arguments, number)
+    if not (ending := ACTIONS[verb].ended_by):
         raise Mistake(f"No action ends {verb!r}, so it needs only one FaultEvent.")
-    yield FaultEvent(begin, verb, arguments, number)
-    yield FaultEvent(end, action.ended_by, arguments[:1] if action.stops_node else (), number)
+    yield first
+    yield FaultEvent(end, ending, (first.action.node,) if isinstance(first.action, Outage) else (), number)

@@ -24,8 +24,6 @@ This counter stores its state in two writes, which is a bug that only a crash be
 'broken'
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
@@ -33,14 +31,14 @@ from math import sqrt
 from random import Random
 
 from ds101.trials.arguments import check_count, check_function, check_number, check_random, invalid, tolerable
-from ds101.trials.crash_search import CrashSearch
 from ds101.trials.fault_types import FaultType
-from ds101.trials.outage_search import OutageSearch
-from ds101.trials.planning import Size, plan_trial, swarm
+from ds101.trials.generation.crash_search import CrashSearch
+from ds101.trials.generation.outage_search import OutageSearch
+from ds101.trials.generation.planning import Size, plan_trial, swarm
+from ds101.trials.generation.system_validation import SystemChecker
+from ds101.trials.generation.timing_search import TimingSearch
 from ds101.trials.scales import on_log_scale, size_at, subset
 from ds101.trials.system import System
-from ds101.trials.system_validation import SystemChecker
-from ds101.trials.timing_search import TimingSearch
 from ds101.trials.trial import Run, Trial
 
 RAMP_TRIALS = 8  # The sizes of the first trials are scaled down, so that a simple bug gets a small counterexample.

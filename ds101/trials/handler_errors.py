@@ -1,7 +1,5 @@
 """Errors in handlers, which break a trial whatever its check says."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

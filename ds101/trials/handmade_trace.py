@@ -9,8 +9,6 @@
 Trace(3 events, n1 n2)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -8,25 +8,16 @@ itself, so a line without one is tried under several.
 ('eNqLNtQx', 7)
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from types import FunctionType
-from typing import Any, TypeVar
+from typing import Any
 
-from ds101.introspection.bytecode import instructions_of, names_used_by, nested_code
-from ds101.introspection.code_transfer import walk
-from ds101.introspection.user_code import belongs_to_user
-from ds101.model.messages import Message, Timer
-from ds101.simulation.shared_memory import are_nodes_isolated
-
-T = TypeVar("T")
+from ds101.canonical.set_uses import may_obtain_a_set
+from ds101.model.mode import current_mode
 
 SEPARATOR = "."  # The encoding of a trial has no such character.
 GUESSED_SEEDS = (0, 1, 2, 3)  # The course and its grader use 0. Together, these give both orders of almost any pair.
-SET_NAMES = frozenset({"set", "frozenset", "hash", "keys"})  # `table.keys() - done` is a set too.
 UNKNOWN_ORDER = (
     "The nodes depend on the order of a set, which differs between Python processes, so this may not be the run that "
     "failed. Iterate over sorted(the_set), or set PYTHONHASHSEED before you search, so that the line can record it."
@@ -57,20 +48,10 @@ def split_hash_seed(line: str) -> tuple[str, int | None]:
 
 def may_depend_on_hashes(classes: Any) -> bool:
     """Return whether the code of some node classes can obtain a set. A lab accepts any order, so it is never asked."""
-    return are_nodes_isolated() and any(_provides_a_set(reference.value) for reference in walk(classes))
+    return current_mode().probes_order and may_obtain_a_set(classes)
 
 
-def _provides_a_set(value: Any) -> bool:
-    if isinstance(value, FunctionType) and belongs_to_user(value.__code__, value.__globals__):
-        instructions = (instruction for code in nested_code(value.__code__) for instruction in instructions_of(code))
-        has_literal = any(instruction.opname == "BUILD_SET" for instruction in instructions)
-        return has_literal or not SET_NAMES.isdisjoint(names_used_by(value.__code__))
-    if isinstance(value, type) and issubclass(value, Message | Timer):
-        return any("set" in str(getattr(base, "__annotations__", {}).values()).lower() for base in value.__mro__)
-    return isinstance(value, set | frozenset)
-
-
-def under_other_hash_seeds(
+def under_other_hash_seeds[T](
     recorded: int | None, function: Callable[..., T], *arguments: Any
 ) -> Iterator[tuple[int, T]]:
     """Call a function under the recorded hash seed, or else under several. Yield each seed with its result."""

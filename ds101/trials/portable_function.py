@@ -3,8 +3,6 @@
 `pickle` stores a function as its name. A lambda has none, and `@check` gives a function's name to another object.
 """
 
-from __future__ import annotations
-
 import io
 import pickle
 from dataclasses import dataclass
@@ -39,6 +37,6 @@ class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
         if isinstance(value, type | FunctionType):
             try:
                 pickle.dumps(value)
-            except (pickle.PicklingError, AttributeError):
+            except pickle.PicklingError, AttributeError:
                 return super().reducer_override(value)
         return NotImplemented

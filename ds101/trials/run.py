@@ -1,26 +1,23 @@
 """`Run`, the result of running a trial."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, Concatenate, NamedTuple, ParamSpec, TypeVar
+from typing import Any, Concatenate, NamedTuple
 
 from ds101.errors import NodeError
 from ds101.event import NOT_KEPT
 from ds101.history import History
 from ds101.model.known_names import check_field_names, type_name
 from ds101.model.messages import Message, TypeRegistry
+from ds101.model.mode import current_mode
 from ds101.model.node import Node
 from ds101.trace import Event, Trace
-from ds101.trials.crash_sites import Visits
-from ds101.trials.fault_timeline import FaultTimeline
+from ds101.trials.faults.crash_sites import Visits
+from ds101.trials.faults.fault_timeline import FaultTimeline
 from ds101.units import Seconds
 
 Settings = Mapping[str, Any]
-Options = ParamSpec("Options")
-Result = TypeVar("Result")
 
 
 class Sent(NamedTuple):
@@ -88,6 +85,7 @@ class Run:
         audits: The adversary's tests of availability, if the trial has a script.
         printed: In a lab's check, the last lines of output, each paired with the name of its node or an empty string.
         shared_variables: The variables that the simulated nodes share and have changed, unlike real processes.
+        real_input: A description of a real clock or generator that a simulated handler read, if there is one.
     """
 
     trace: Trace
@@ -102,6 +100,7 @@ class Run:
     audits: tuple[Audit, ...] = field(default=(), repr=False)
     printed: tuple[tuple[str, str], ...] = field(default=(), repr=False, compare=False, kw_only=True)
     shared_variables: tuple[str, ...] = field(default=(), repr=False, compare=False, kw_only=True)
+    real_input: str = field(default="", repr=False, compare=False, kw_only=True)
 
     def sent(self, kind: type[Message] | str, **fields: Any) -> Iterator[Sent]:
         """Iterate over the matching messages, in the order in which they were sent.
@@ -114,12 +113,15 @@ class Run:
             An iterator over the matching messages, which is false if there are none left.
 
         Raises:
-            Mistake: If there is no such message type or field.
+            Mistake: If there is no such message type or field, or if only subclasses of the type were sent.
         """
         messages = {name: cls for name, cls in self.types.items() if issubclass(cls, Message)}
         name = type_name(kind, messages, timers=False)
         if isinstance(kind, type) or name in messages:
             check_field_names(fields, [kind if isinstance(kind, type) else messages[name]])
+        if current_mode().checks_names and not self.trace.cut:
+            for base in {base for cls in messages.values() for base in cls.__mro__[1:] if base.__name__ == name}:
+                self.trace._all_names.check_exact_type(base)
         return _SentMessages(self._sent(name, fields))
 
     def _sent(self, kind: str, fields: Mapping[str, Any]) -> Iterator[Sent]:
@@ -130,7 +132,7 @@ class Run:
                 if all(getattr(body, name) == value for name, value in fields.items()):
                     yield Sent(event.src, event.dst, body, event)
 
-    def analysis(
+    def analysis[**Options, Result](
         self, analyze: Callable[Concatenate[Run, Options], Result], /, *args: Options.args, **kwargs: Options.kwargs
     ) -> Result:
         """Call a function on this run only once, so that several checks can share one pass over the trace.

@@ -6,13 +6,8 @@
 (True, True)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from random import Random
-from typing import TypeVar
-
-Item = TypeVar("Item")
 
 # The strings of one family are easy to confuse: by a prefix match, by sorting, or when they are joined into one key.
 STRING_FAMILIES = (
@@ -50,7 +45,7 @@ def log_int(random: Random, low: int, high: int) -> int:
     return size_at(random.random(), low, high)
 
 
-def subset(random: Random, items: Sequence[Item]) -> list[Item]:
+def subset[Item](random: Random, items: Sequence[Item]) -> list[Item]:
     """Draw a subset, which is not empty unless `items` is. Small and large subsets are equally likely."""
     chosen = random.sample(range(len(items)), random.randint(1, len(items))) if items else []
     return [items[index] for index in sorted(chosen)]

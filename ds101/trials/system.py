@@ -1,7 +1,5 @@
 """`System`, the declaration from which trials are generated: nodes, settings, operations and permitted faults."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar

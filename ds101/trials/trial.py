@@ -3,8 +3,6 @@
 The same trial can run in a simulation, where its result is deterministic, or on real processes in real time.
 """
 
-from __future__ import annotations
-
 import base64
 import zlib
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
@@ -23,22 +21,23 @@ from ds101.model.node import Node
 from ds101.model.type_discovery import discover_types
 from ds101.simulation import Simulation
 from ds101.simulation.shared_memory import describe_sharing
+from ds101.simulation.simulated_inputs import describe_real_input
 from ds101.simulation.simulation import LATENCY
 from ds101.trials.arguments import check_function, check_list, check_number, invalid
-from ds101.trials.crash_sites import CrashSiteProbe
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
-from ds101.trials.fault_timeline import longest_delay
+from ds101.trials.faults.crash_sites import CrashSiteProbe
+from ds101.trials.faults.fault_timeline import longest_delay
+from ds101.trials.faults.lasting_crashes import audit_of_survivors, doomed_nodes
 from ds101.trials.handler_errors import TrialSimulation
 from ds101.trials.hash_order import split_hash_seed
-from ds101.trials.lasting_crashes import audit_of_survivors, doomed_nodes
 from ds101.trials.run import Audit
 from ds101.trials.run import Run as Run
 from ds101.trials.run import Sent as Sent
 from ds101.trials.run import Settings as Settings
-from ds101.trials.script import Script
-from ds101.trials.script_player import ScriptPlayer
-from ds101.trials.trial_validation import CLIENTS_REMEDY, EVENTS_REMEDY, FaultEventChecker, check_clients, check_latency
+from ds101.trials.scripts.script import Script
+from ds101.trials.scripts.script_player import ScriptPlayer
+from ds101.trials.trial_validation import CLIENTS_REMEDY, EVENTS_REMEDY, check_clients, check_latency, check_names
 from ds101.trials.workload import AdaptiveRequest as AdaptiveRequest
 from ds101.trials.workload import TimedCall as TimedCall
 from ds101.trials.workload import Workload as Workload
@@ -147,7 +146,7 @@ class Trial:
 
         Raises:
             Mistake: If a field of the trial is invalid, if a call or a fault names an unknown node or type, or if
-                simulated nodes change a variable that they share.
+                simulated nodes change a variable that they share or read a real clock or generator.
         """
         if world is not None and not callable(world):
             raise invalid("world", world, "Pass the class itself, such as Cluster.")
@@ -155,6 +154,8 @@ class Trial:
             run = self.run_unchecked(self.validated(nodes), world, watch=watch)
         if run.shared_variables:
             raise Mistake(describe_sharing(run.shared_variables))
+        if run.real_input:
+            raise Mistake(run.real_input)
         return run
 
     def validated(self, nodes: Nodes) -> Classes:
@@ -185,11 +186,11 @@ class Trial:
 
     def _check_faults(self, nodes: Nodes) -> None:
         classes = self.classes(nodes)
+        known = KnownNames(tuple(classes), tuple(self.clients))
         for node in self.declared.crashable:
-            KnownNames(tuple(classes)).check(NODE, node)
-        checker = FaultEventChecker(classes, self.clients)
+            known.check(NODE, node)
         for event in self.faults.steps:
-            checker.check(event)
+            check_names(event.action, known, classes.values())
 
     def run_unchecked(self, nodes: Nodes, world: Callable[..., World] | None = None, *, watch: bool = True) -> Run:
         """Run the trial without validating it, because it is derived from a valid trial or belongs to a lab."""
@@ -220,9 +221,10 @@ class Trial:
             trace = running.trace
             history = running.history
             shared = tuple(running._simulated.shared_memory.changed) if isinstance(running, Simulation) else ()
+            reading = running._simulated.real_inputs.found if isinstance(running, Simulation) else None
             return Run(
                 trace, history, states, error, types, seconds, classes, settings, probe.visits, audits,
-                shared_variables=shared,
+                shared_variables=shared, real_input=describe_real_input(reading),
             )  # fmt: skip
 
     def _execute(self, world: World, probe: CrashSiteProbe, classes: Mapping[str, type[Node]]) -> NodeError | None:
@@ -249,7 +251,7 @@ class Trial:
                 survivors = [node for node in world.nodes if node not in dead]
                 audit = audit_of_survivors(self.audit, dead, classes)
                 world.run({name: steps_of(calls, survivors, elapsed) for name, calls in audit})
-        except NodeError as error:
+        except NodeError as error:  # The run keeps the error, and the evidence counts it.
             return _unreported_error(world) or error
         return None
 
@@ -257,8 +259,8 @@ class Trial:
         """Return the time until the messages that are now in flight will have arrived."""
         if isinstance(world, Simulation):
             return max(world._simulated.in_flight().values(), default=0.0) - world.now
-        links = (step.arguments for step in self.faults.steps if step.verb == "one link")
-        return sum(longest_delay(Link(a, b, **dict(settings))) for a, b, *settings in links)
+        # The subclasses of `Link` delay nothing on real processes.
+        return sum(longest_delay(step.action) for step in self.faults.steps if type(step.action) is Link)
 
     @property
     def clients(self) -> dict[str, list[Call]]:
@@ -346,7 +348,7 @@ def _unreported_error(world: World) -> NodeError | None:
 def _constants(settings: Any) -> tuple[tuple[str, Any], ...]:
     try:
         return tuple((name, _as_tuples(value)) for name, value in dict(settings).items())
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise invalid("settings", settings, 'Use a dict of constants, such as {"TIMEOUT": 0.1}.') from None
 
 

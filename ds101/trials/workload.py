@@ -1,7 +1,5 @@
 """The calls in a trial's workload, and how a client makes them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Generator, Sequence
 from dataclasses import dataclass, replace
 from itertools import count
@@ -59,14 +57,14 @@ def is_reply(response: object, replies: Collection[str]) -> bool:
     return any(base.__name__ in replies for base in type(response).__mro__)
 
 
-def steps_of(calls: Sequence[Call], nodes: Sequence[str], elapsed: Stopwatch) -> Generator[Call, Any, None]:
+def steps_of(calls: Sequence[Call], nodes: Sequence[str], elapsed: Stopwatch) -> Generator[Call, Any]:
     """Yield the plain calls of one client for `World.run`, which sends back each response."""
     earlier: list[tuple[Any, Any]] = []
     last_server = ""
     for call in calls:
         if isinstance(call, RetriedCall):
             last_server = yield from _attempts(call, nodes, last_server or call.node, elapsed)
-            if not last_server:
+            if not last_server:  # The history shows the failed attempts, and the evidence counts an unfinished audit.
                 return
             continue
         is_adaptive = issubclass(type(call.request), AdaptiveRequest)  # Unlike `isinstance`, this is cached.

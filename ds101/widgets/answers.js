@@ -3,6 +3,7 @@
 
 const ANSWER = "ds101-answer-";
 const UNCONFIRMED = "ds101-unconfirmed-";
+const GRADED = "ds101-graded-";
 
 // Storage can be unavailable, for example in a sandboxed frame.
 function withStorage(action) {
@@ -22,6 +23,12 @@ export const storedAnswers = (host) => radiosIn(host).filter(isStored);
 export function storeClick({ name, value }) {
   for (const prefix of [ANSWER, UNCONFIRMED]) withStorage((storage) => storage.setItem(prefix + name, value));
 }
+
+// A quiz is graded again after a reload if it has the choices with which it was last graded.
+const gradedKey = (host) => GRADED + radiosIn(host)[0]?.name;
+const choicesIn = (host) => String(radiosIn(host).map(({ checked }) => checked));
+export const storeGrading = (host) => withStorage((storage) => storage.setItem(gradedKey(host), choicesIn(host)));
+export const wasGraded = (host) => withStorage((storage) => storage.getItem(gradedKey(host)) === choicesIn(host));
 
 function confirm(radio) {
   if (isUnconfirmed(radio)) withStorage((storage) => storage.removeItem(UNCONFIRMED + radio.name));

@@ -5,8 +5,6 @@ even during Run All. The page also keeps a copy in the browser (see widgets.js),
 not include the clicks that were made after the cell ran. That copy overrules the file only until a kernel confirms it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import zlib
@@ -52,6 +50,6 @@ def _saved() -> dict[str, object]:
         return {}
     try:
         content = json.loads(FILE.read_text(encoding="utf-8-sig"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return content if isinstance(content, dict) else {}

@@ -1,7 +1,5 @@
 """Radio buttons for multiple-choice questions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 

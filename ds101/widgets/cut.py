@@ -21,8 +21,6 @@ to move it across, and clients move with their nodes. Each request is replayed f
 table records the reply from every world.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from html import escape
 from typing import Any

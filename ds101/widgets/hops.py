@@ -1,7 +1,5 @@
 """The messages that one request caused, read from a trace so that a `cut` widget can animate them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

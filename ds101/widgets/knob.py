@@ -12,8 +12,6 @@ A notebook shows the slider above the row for the current setting, or the whole 
 `measure` returns a `Picture`, the slider selects a picture instead of a row.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from html import escape
 from typing import Any

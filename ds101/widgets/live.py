@@ -4,8 +4,6 @@ The form is visible without a kernel, so a reopened notebook never shows a broke
 click sends it the arguments in the clicked element's `data-say` attribute, followed by the text of any text area.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from html import escape

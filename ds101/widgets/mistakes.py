@@ -1,7 +1,5 @@
 """The diagnosis of beginners' mistakes that comes before the verdict of a chapter's exercise."""
 
-from __future__ import annotations
-
 from ds101.model.node import Node
 
 

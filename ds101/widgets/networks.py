@@ -7,8 +7,6 @@ The picture shows the state after the latest request. cut.css animates the way t
 element moves or appears. Without animations, lost messages still lie where they stopped.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from html import escape

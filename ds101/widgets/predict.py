@@ -12,8 +12,6 @@ Predict: How many euros has the bank moved?  ( ) 0  ( ) 10  ( ) 20
 Rerunning the cells does not lose the choice, and a choice that was clicked also survives a restart of the kernel.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from html import escape

@@ -15,8 +15,6 @@ In a notebook, the user selects answers and presses a button, with either the mo
 each answer is in a collapsed section below its question. In a terminal, the answers are listed at the end.
 """
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import dataclass
 from html import escape
@@ -51,14 +49,6 @@ class Question:
     def choice(self) -> str | None:
         """The user's choice, or None if there is none yet."""
         return answer_to(self.asks, self.choices)
-
-    def verdict(self) -> str:
-        """Return the feedback on the user's choice."""
-        if self.choice is None:
-            return "You did not choose an answer."
-        if self.choice == self.right:
-            return f"✓ Correct. {self.why}"
-        return f"✗ Not quite. The answer is “{self.right.removesuffix('.')}”. {self.why}"
 
 
 def quiz(path: str | Path) -> Quiz:

@@ -1,7 +1,5 @@
 """The value at each replica of a world, and the replies that a `cut` widget receives from that world."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Literal, NamedTuple
 
@@ -91,7 +89,7 @@ class Replicas:
         for node in self.world.nodes:
             try:
                 states[node] = self.world.state(node)
-            except (Timeout, Unreachable):
+            except Timeout, Unreachable:
                 continue
         values = {node: str(state[self.attribute]) for node, state in states.items() if self.attribute in state}
         if states and not values:

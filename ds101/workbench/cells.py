@@ -1,7 +1,5 @@
 """The cells in the order in which grading runs them, and what their statements do."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys
@@ -178,5 +176,5 @@ def may_import(file: str, name: str) -> bool:
 def _read_file(file: str) -> list[Statement] | None:
     try:
         return [statement for cell in read_cells(Path(file)) for statement in statements_in(cell.source)]
-    except (Mistake, ValueError):
+    except Mistake, ValueError:
         return None

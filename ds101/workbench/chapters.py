@@ -8,8 +8,6 @@
 {}
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterator
 from typing import Any

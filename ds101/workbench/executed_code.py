@@ -3,8 +3,6 @@
 Only the kernel knows this code: a page may have been reloaded, and another tab may show other code in the same cells.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Sequence
 from typing import Any

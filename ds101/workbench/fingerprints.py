@@ -3,8 +3,6 @@
 The extension stores a fingerprint in the output that has a check's points or verdict, so they are replaced together.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 from collections.abc import Iterator
@@ -18,10 +16,12 @@ FINGERPRINT_KEY = "ds101_fingerprint"
 
 def fingerprint(cells: list[dict[str, Any]], check: int) -> str:
     """Return a hash of the notebook's code that a check needs, apart from its comments and layout."""
+    if not any("nbgrader" in cell.get("metadata", {}) for cell in cells):
+        cells = cells[: check + 1]  # Only grading lets a later cell replace an answer, and analyzing them is slow.
     joined = [{"metadata": {}, **cell, "source": "".join(cell["source"]), "outputs": []} for cell in cells]
     try:
         code = ascii(list(_NeededCode(joined, check).outlines()))
-    except (RecursionError, ValueError):  # An enormous expression or number must not prevent a check.
+    except RecursionError, ValueError:  # An enormous expression or number must not prevent a check.
         return ""
     return hashlib.sha256(code.encode()).hexdigest()[:16]
 
@@ -60,6 +60,8 @@ def _outline(node: object) -> object:
     if isinstance(node, list):
         return [_outline(child) for child in node]
     if isinstance(node, ast.AST):
-        fields = [(name, _outline(value)) for name, value in ast.iter_fields(node) if value not in (None, [])]
+        # Python 3.15 gives every import the field `is_lazy`, which the fingerprints in older notebooks do not cover.
+        present = ((name, value) for name, value in ast.iter_fields(node) if name != "is_lazy")
+        fields = [(name, _outline(value)) for name, value in present if value not in (None, [])]
         return type(node).__name__, fields
     return node

@@ -4,7 +4,6 @@ The extension sends each cell of the plan as an ordinary request whose metadata 
 while such a request runs, so an error, an interrupt or a closed page cannot leave them hidden.
 """
 
-from __future__ import annotations
 import __future__
 
 import ast

@@ -4,8 +4,6 @@ A thread runs the searches one at a time, and publishes their state as messages 
 ignore these, and they arrive even while a cell is running.
 """
 
-from __future__ import annotations
-
 import os
 from collections import deque
 from collections.abc import Callable, Iterator

@@ -6,8 +6,6 @@
 {0: None, 2: None}
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 from collections.abc import Collection, Iterator
@@ -112,7 +110,8 @@ class Selection:
     @property
     def note(self) -> Note | None:
         """The most serious problem, if there is any."""
-        return min(self._notes, key=lambda note: (list(Problem).index(note.problem), *note[1:]), default=None)
+        by_severity = list(Problem)
+        return min(self._notes, key=lambda note: (by_severity.index(note.problem), note.cell, note.name), default=None)
 
     def _positions_in(self, cell: Cell) -> list[int]:
         return [position for position, owner in enumerate(self._cell_at) if owner is cell]
@@ -121,12 +120,14 @@ class Selection:
         """Yield the answers that the student expects to run, and the imports that change how cells compile."""
         marked = [cell for cell in self._above if cell.index < self._check.index and (cell.is_answer or cell.is_graded)]
         for cell in self._above:
-            is_expected = cell.index == self._origin or (self._check.is_graded and cell in marked[-1:])
+            is_last_marked = cell in marked[-1:]  # Earlier answers may belong to other checks.
+            is_expected = cell.index == self._origin or (self._check.is_graded and is_last_marked)
             has_future = any("__future__.annotations" in statement.imports.values() for statement in cell.statements)
             if cell.may_run and (has_future or (cell.is_answer and is_expected)):
                 yield cell
 
     def _may_run(self, cell: Cell) -> bool:
+        """Return whether a cell may run as a whole. `chapters.py` overrides this to keep a cell's results."""
         return cell.may_run
 
     def _select_cell(self, cell: Cell) -> None:
@@ -142,12 +143,12 @@ class Selection:
         elif not statement.is_experiment:
             self._single_statements[position] = name
             self._needs += [(other, position) for other in statement.reads]
-        elif (cell.is_unedited and not cell.is_graded) or (
-            self._is_checked(name, reader) and name in statement.defines
-        ):
-            self._select_cell(cell)  # An instructor's lab may ask about the result of its own experiment.
         else:
-            self._notes.append(Note(Problem.FROM_EXPERIMENT, cell.index, name))
+            is_given = cell.is_unedited and not cell.is_graded
+            if is_given or (self._is_checked(name, reader) and name in statement.defines):
+                self._select_cell(cell)  # An instructor's lab may ask about the result of its own experiment.
+            else:
+                self._notes.append(Note(Problem.FROM_EXPERIMENT, cell.index, name))
 
     def _resolve(self, name: str, reader: int) -> None:
         # A function finds its globals when it is called: during the check, or by a statement such as `TABLE = build()`.
@@ -175,6 +176,7 @@ class Selection:
 
     def _may_call_own_code(self, position: int) -> bool:
         statement = self._statements[position]
+        # A definition runs only calls such as its decorators, and `@on` merely marks a handler.
         return not isinstance(statement.node, DEFINITIONS) or bool(statement.calls - {"on"})
 
     def _writers(self, name: str, reader: int) -> Iterator[int]:
@@ -200,7 +202,8 @@ class Selection:
             if self._statements[position].imports.get(name) != self._statements[latest].imports[name]:
                 break
             repetitions.append(position)
-        return max(reversed(repetitions), key=lambda position: _rank_as_imports(self._cell_at[position]))
+        earliest_first = reversed(repetitions)  # `max` returns the first of several with the same rank.
+        return max(earliest_first, key=lambda position: _rank_as_imports(self._cell_at[position]))
 
     def _possible_providers(self, name: str, reader: int) -> Iterator[int]:
         """Yield the statements that may define a name for which no ordinary definition was found."""
@@ -208,7 +211,9 @@ class Selection:
             return
         for position, statement in enumerate(self._statements[:reader]):
             cell = self._cell_at[position]
-            is_garbled = statement.node is None and cell.may_run and (self._is_checked(name, reader) or cell.is_answer)
+            # A syntax error hides what a cell defines, so any of its words may be the name. Running it shows the error.
+            has_syntax_error = statement.node is None
+            is_garbled = has_syntax_error and cell.may_run and (self._is_checked(name, reader) or cell.is_answer)
             words = WORD.findall(cell.source) if is_garbled else statement.may_define
             if name in words or any(may_import(file, name) for file in statement.files):
                 yield position
@@ -216,7 +221,8 @@ class Selection:
     def _note_replacement(self, name: str, position: int) -> None:
         """Note a definition that replaces one in an answer or at the cursor, unless the student is editing it."""
         cell, statement = self._cell_at[position], self._statements[position]
-        if cell.index == self._origin or cell.is_graded or name not in statement.defines - statement.reads:
+        is_replacement = name in statement.defines - statement.reads  # `f = cache(f)` builds on the earlier definition.
+        if cell.index == self._origin or cell.is_graded or not is_replacement:
             return
         for earlier in self._writers(name, position):
             replaced = self._cell_at[earlier]
@@ -246,6 +252,7 @@ class Selection:
             statement = self._statements[earlier]
             if earlier in self._single_statements or _is_plain(statement):
                 continue
+            # A statement that reads an undefined name will fail, even if the student has not run it yet.
             has_names = all(_is_built_in(other) or self._providers(other, earlier) for other in statement.reads)
             if cell.has_failed or not has_names:
                 self._notes.append(Note(Problem.AFTER_ERROR, cell.index, name))

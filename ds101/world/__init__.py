@@ -13,7 +13,7 @@
 - message_tracing.py  the size up to which a cluster's trace keeps the fields of a message
 - type_labels.py      the words that stand for a lab's internal messages and timers in a trace
 - large_values.py     finds the part of a large attribute that changed
-- watchdog.py         interrupts a handler that never returns
+- watchdog.py         interrupts a handler that never returns or that fills the memory
 - blocking.py         skips or stops `time.sleep` and `input` in the handlers that a lab checks
 - mistakes/           recognizes beginners' mistakes in a node's code, and matches them with failures
 - clock.py            a node's own clock
@@ -26,22 +26,12 @@ from typing import TYPE_CHECKING
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.world.base import ActiveFault, World
-    from ds101.world.client import CALL_TIMEOUT, Client, PendingCall
-    from ds101.world.engine import Engine
+    from ds101.world.base import ActiveFault as ActiveFault
+    from ds101.world.base import World as World
+    from ds101.world.client import CALL_TIMEOUT as CALL_TIMEOUT
+    from ds101.world.client import Client as Client
+    from ds101.world.client import PendingCall as PendingCall
+    from ds101.world.engine import Engine as Engine
 
-__all__ = ["CALL_TIMEOUT", "ActiveFault", "Client", "Engine", "PendingCall", "World"]
 # The imports are lazy because a node process only runs handlers and never needs `World`.
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {
-        "ActiveFault": "base",
-        "CALL_TIMEOUT": "client",
-        "Client": "client",
-        "Engine": "engine",
-        "Holding": "base",
-        "Pending": "client",
-        "PendingCall": "client",
-        "World": "base",
-    },
-)
+__getattr__, __dir__ = lazy_imports(__name__)

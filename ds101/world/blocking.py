@@ -5,8 +5,6 @@ skipped. Longer ones are added up, and the handler counts as stuck once they wou
 The limits apply to the requested durations, so every machine reaches the same verdict.
 """
 
-from __future__ import annotations
-
 import builtins
 import importlib
 import sys
@@ -54,11 +52,8 @@ class BlockingCalls:
     @contextmanager
     def counting(self) -> Iterator[None]:
         """Count the calls that handlers make inside the block."""
-        token = _counted.set(self)
-        try:
+        with _counted.set(self):
             yield
-        finally:
-            _counted.reset(token)
 
 
 _counted: ContextVar[BlockingCalls | None] = ContextVar("blocking_calls", default=None)

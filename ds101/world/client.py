@@ -1,7 +1,5 @@
 """Clients and their calls. Each call has its own address, just as each connection has its own ephemeral port."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -13,6 +11,7 @@ from ds101.errors import Mistake, NodeError, Timeout, Unreachable
 from ds101.history import Operation
 from ds101.model.arguments import check_seconds
 from ds101.model.messages import Message
+from ds101.processes.interrupts import uninterrupted
 from ds101.units import Seconds
 from ds101.world.engine import Engine
 from ds101.world.name_validation import check_handled, check_known
@@ -23,7 +22,9 @@ class DefaultTimeout(float):
 
 
 CALL_TIMEOUT = DefaultTimeout(2.0)  # In seconds.
-_history_lock = threading.Lock()  # Several threads may make calls at the same time.
+# Several threads may make calls at the same time. The lock is reentrant because an interrupt can leave it held on
+# Python 3.14, and the interrupted thread's next call would then block forever.
+_history_lock = threading.RLock()
 
 
 class Client:
@@ -160,7 +161,7 @@ class PendingCall:
             reply: The reply, or None if the call failed.
             error: The reason that the call failed, or None if it succeeded.
         """
-        if self.reply.done():
+        if self.done:
             return
         if error is None:
             self._end("ok", reply, repr(reply))
@@ -176,7 +177,7 @@ class PendingCall:
 
     def retry(self) -> None:
         """Resend the request from a new address, unless the call is done."""
-        if not self.reply.done():
+        if not self.done:
             self.retried = True
             self._engine.hang_up(self._address)
             self._address = self._engine.next_call(self.operation.client)
@@ -205,7 +206,9 @@ class PendingCall:
     @property
     def done(self) -> bool:
         """True if the call has received a reply or an error."""
-        return self.reply.done()
+        # `Future.done` takes a lock that an interrupt can leave held, and a cluster's loop thread would then block on
+        # the reply. Deferring interrupts would be too slow here, because a simulation asks after every event.
+        return self.reply._state != "PENDING"
 
     def result(self, timeout: Seconds = CALL_TIMEOUT, retries: int = 0) -> Any:
         """Wait for the reply.
@@ -284,7 +287,8 @@ class PendingCall:
         Args:
             action: A function without arguments, which runs on the runtime's own thread.
         """
-        self.reply.add_done_callback(lambda _: action())
+        with uninterrupted:  # An interrupt could leave the future's lock held.
+            self.reply.add_done_callback(lambda _: action())
 
     def follow(self, replayed: PendingCall, engine: Engine) -> None:
         """Take over the state of this call's counterpart in a replay, after a simulation was rewound.

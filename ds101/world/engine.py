@@ -1,7 +1,5 @@
 """The protocol behind `World`. A cluster implements it in wall-clock time, and a simulation in virtual time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Literal, Protocol
 

@@ -12,8 +12,6 @@ Faults refer to nodes and clients by name. A client's name matches all its calls
 `ANY_NODE` matches every node but no client.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from itertools import combinations
 from math import isfinite

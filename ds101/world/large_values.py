@@ -10,8 +10,6 @@ private copy, compares it with the built-in `==`, and shows only the part that d
 (('[…1,000 items]', '[…1,000 items, 7]'), None)
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Sequence
 from itertools import compress, count, islice
@@ -23,8 +21,9 @@ from ds101.model.frozen import is_frozen
 from ds101.model.stable_text import is_helper_object, members_of, stable_repr
 
 MAX_PARTS = 200  # A value with more items than this, at all levels together, is large.
-CHARACTERS_PER_PART = 20
+CHARACTERS_PER_PART = 20  # This much of a string or a repr counts as one item.
 MAX_SHOWN = 200  # The number of characters of the differing part that are recorded.
+CONTEXT = 20  # The number of equal characters that are shown before a difference late in a text.
 _SEQUENCES = (list, tuple, deque)
 _SETS = (set, frozenset)
 _COLLECTIONS = (dict, *_SEQUENCES, *_SETS)
@@ -68,7 +67,7 @@ class Snapshot:
     def __init__(self, value: Any) -> None:
         try:
             self._copy = _copy(value)
-        except (_SharedObjectError, RecursionError):
+        except _SharedObjectError, RecursionError:
             self._copy = _Text(value)
 
     def update(self, value: Any) -> BeforeAndAfter | None:
@@ -77,7 +76,7 @@ class Snapshot:
             return None
         try:
             self._copy, change = _difference(self._copy, value)
-        except (_SharedObjectError, RecursionError):
+        except _SharedObjectError, RecursionError:
             change = _text_difference(self._copy, value)
             self._copy = _Text(value)
         return change
@@ -110,6 +109,7 @@ class _Object:
     def __init__(self, value: Any, members: dict[str, Any]) -> None:
         self.kind: type = type(value)
         self.members = members
+        # A change to a small object shows all of it. For a large one, it shows only the members that differ.
         self.text = None if is_large(value) else stable_repr(value)
 
     def __eq__(self, other: object) -> bool:
@@ -144,6 +144,7 @@ def _copy(value: Any, objects: set[int] | None = None) -> Any:
     if not is_helper_object(value):
         return _Text(value)
     members = members_of(value)
+    # An object with only immutable members cannot be part of a cycle, so copying it twice does no harm.
     if id(value) in objects and not IMMUTABLE.issuperset(map(type, members.values())):
         raise _SharedObjectError
     objects.add(id(value))
@@ -164,28 +165,31 @@ def _is_mutable_key(key: Any) -> bool:
 def _equal(copy: Any, value: Any) -> bool:
     try:
         return copy is value or bool(copy == value)
-    except (TypeError, ValueError):  # Comparing with a NumPy array, for example, can raise.
+    except TypeError, ValueError:  # Comparing with a NumPy array, for example, can raise.
         return False
 
 
 def _difference(copy: Any, value: Any) -> tuple[Any, BeforeAndAfter]:
-    """Return the updated copy and the part that differs. The old copy may be modified."""
+    """Return the updated copy and the part that differs. The old copy may be modified.
+
+    A collection that gains a mutable key is compared by its text from then on (see `_has_hidden_state`).
+    """
     if isinstance(copy, _Object) and type(value) is copy.kind and copy.text is None:
         return copy, _object_difference(copy, members_of(value))
     if isinstance(copy, dict) and isinstance(value, dict):
         change = _dict_difference(copy, value)
         newest_key = next(reversed(value), None)  # Testing every key after each change would be slow.
-        return _Text(value) if _is_mutable_key(newest_key) else copy, change
+        return (_Text(value) if _is_mutable_key(newest_key) else copy), change
     if isinstance(copy, set) and isinstance(value, _SETS):
         removed = copy - value
         added = set(value - copy)
         copy -= removed
         same = _skipped(len(copy))
         copy |= added
-        return _Text(value) if any(map(_is_mutable_key, added)) else copy, (
-            _joined("{}", same, sorted(map(stable_repr, removed))),
-            _joined("{}", same, sorted(map(stable_repr, added))),
-        )
+        updated = _Text(value) if any(map(_is_mutable_key, added)) else copy
+        before = _joined("{}", same, sorted(map(stable_repr, removed)))
+        after = _joined("{}", same, sorted(map(stable_repr, added)))
+        return updated, (before, after)
     for sequence in _SEQUENCES:
         if isinstance(copy, sequence) and isinstance(value, sequence):
             if sequence is list:
@@ -199,9 +203,12 @@ def _difference(copy: Any, value: Any) -> tuple[Any, BeforeAndAfter]:
 def _text_difference(copy: Any, value: Any) -> BeforeAndAfter:
     old = stable_repr(copy)
     new = stable_repr(value)
-    common = len(old) - 1 if new.startswith(old[:-1]) else _common_length(old, new)
-    start = common - 20 if common > MAX_SHOWN // 2 else 0
-    return abbreviated("…" * bool(start) + old[start:]), abbreviated("…" * bool(start) + new[start:])
+    is_append = new.startswith(old[:-1])  # Only the closing bracket or quote has moved.
+    common = len(old) - 1 if is_append else _common_length(old, new)
+    if common <= MAX_SHOWN // 2:  # The difference is near the beginning, which `abbreviated` keeps.
+        return abbreviated(old), abbreviated(new)
+    start = common - CONTEXT
+    return abbreviated(f"…{old[start:]}"), abbreviated(f"…{new[start:]}")
 
 
 def _object_difference(copy: _Object, members: dict[str, Any]) -> BeforeAndAfter:
@@ -232,7 +239,7 @@ def _list_difference(copy: Any, value: Any, brackets: str) -> BeforeAndAfter:
     tail = _common_length(copy[head:][::-1], value[head:][::-1])
     old = copy[head : old_length - tail]
     new = value[head : len(value) - tail]
-    if len(old) == len(new) == 1:
+    if len(old) == len(new) == 1:  # The item may be large itself, so show only the change inside it.
         copy[head], (before, after) = _difference(old[0], new[0])
         old_items: Iterable[str] = [before]
         new_items: Iterable[str] = [after]
@@ -246,14 +253,16 @@ def _list_difference(copy: Any, value: Any, brackets: str) -> BeforeAndAfter:
 
 
 def _common_length(copy: Sequence[Any], value: Sequence[Any]) -> int:
+    """Return the index of the first difference. These iterators find it without a loop in Python."""
     try:
         return next(compress(count(), map(ne, copy, value)), min(len(copy), len(value)))
-    except (TypeError, ValueError):  # A comparison can raise, as in `_equal`.
+    except TypeError, ValueError:  # A comparison can raise, as in `_equal`.
         return 0
 
 
 def _dict_difference(copy: dict[Any, Any], value: dict[Any, Any]) -> BeforeAndAfter:
-    added = [key for key in islice(reversed(value), max(0, len(value) - len(copy))) if key not in copy][::-1]
+    last_keys = islice(reversed(value), max(0, len(value) - len(copy)))  # A dict puts its new keys at the end.
+    added = [key for key in last_keys if key not in copy][::-1]
     copy.update((key, _copy(value[key])) for key in added)  # Try an insertion first, which is the usual change.
     old = []
     new = [f"{stable_repr(key)}: {stable_repr(value[key])}" for key in added]

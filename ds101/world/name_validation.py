@@ -1,7 +1,5 @@
 """Validation of node, client and type names, and the errors for nodes that are unavailable."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 from difflib import get_close_matches
@@ -9,9 +7,9 @@ from typing import Any
 
 from ds101.errors import LaunchError, Mistake, Timeout, Unreachable
 from ds101.event import listed
-from ds101.model.attribute_names import unused_names_allowed
 from ds101.model.known_names import MIN_SIMILARITY
 from ds101.model.messages import Message, Timer
+from ds101.model.mode import current_mode
 from ds101.model.node import Node, handler_for, handlers_of
 from ds101.trace import Trace
 from ds101.world.effects import no_handler
@@ -89,7 +87,7 @@ def _may_be_a_name(name: object) -> bool:
     if not isinstance(name, str) or "." in name:
         return False
     # A lab must keep its scores, even if one of its faults has no effect.
-    return name.replace("-", "_").isidentifier() or unused_names_allowed()
+    return name.replace("-", "_").isidentifier() or not current_mode().checks_names
 
 
 def check_fault(fault: Any) -> None:

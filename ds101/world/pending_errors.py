@@ -1,7 +1,5 @@
 """Node errors that no caller was waiting for. The next call to a `World` method reports them once."""
 
-from __future__ import annotations
-
 from ds101.errors import NodeError
 
 

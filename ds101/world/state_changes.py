@@ -9,8 +9,6 @@
 ("role 'follower' → 'leader'", {})
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The hook through which the debugger observes each handler that a simulation or a replayed schedule runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
@@ -39,11 +37,8 @@ step_observer: ContextVar[StepObserver | None] = ContextVar("step_observer", def
 @contextmanager
 def observing_steps(observer: StepObserver | None) -> Iterator[None]:
     """Let `observer` run the handlers of every simulation and replayed schedule that begins inside the block."""
-    token = step_observer.set(observer)
-    try:
+    with step_observer.set(observer):
         yield
-    finally:
-        step_observer.reset(token)
 
 
 def announcing_crash(effects: int | None) -> AbstractContextManager[None]:

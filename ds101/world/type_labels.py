@@ -8,8 +8,6 @@ Their class names cannot change, because replay lines contain them, so a run is 
 ('heartbeat', {'ready': 2})
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

@@ -2,7 +2,7 @@
 
 The simulation and the model checker call handlers on the user's own thread. A background thread samples that thread's
 stack periodically. If the same call of user code stays on the stack for too long, the watchdog raises an exception in
-it, and the node crashes as it would with any other exception.
+it, and the node crashes as it would with any other exception. In a check, so does a handler with huge variables.
 
 >>> def forever():
 ...     while True:
@@ -22,25 +22,30 @@ blocking call such as `time.sleep(1_000)` is not interrupted either.
 A browser has no threads, so there a periodic signal takes the samples (see `ds101.browser`).
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import sys
 import threading
 from contextlib import suppress
+from itertools import takewhile
 from time import monotonic
+from traceback import walk_stack
 from types import FrameType
+from typing import Any
 
 from ds101.errors import HANDLER_TIMEOUT, HandlerStuck
-from ds101.gc_pause import gc_paused
 from ds101.host import IN_BROWSER
-from ds101.introspection.user_code import is_user_code
+from ds101.introspection.user_code import is_user_class, is_user_code
+from ds101.model.mode import current_mode
+from ds101.model.node import Node
+from ds101.model.size_limits import MAX_NODE_BYTES, size_error, size_of
 
 MIN_HANDLER_TIMEOUT = 1.0  # A busy machine or a garbage collection can stall even a correct handler.
 REPEAT_TIMEOUT = 0.5  # The timeout once a handler has already been found to be stuck.
-POLL_INTERVAL = 0.25  # The seconds between two samples of the stack.
-MAX_IDLE_POLLS = 8  # The watchdog thread exits after this many polls with nothing to watch.
+SAMPLE_INTERVAL = 0.03  # The seconds between two samples. A loop that doubles a string soon fills the memory.
+POLL_INTERVAL = 0.25  # A longer gap between two samples counts only this much, because the whole process was stalled.
+MAX_RUNNING_BYTES = 2 * MAX_NODE_BYTES  # In a check, the limit on a running handler's variables, which include copies.
+MAX_IDLE_POLLS = 64  # The watchdog thread exits after this many polls with nothing to watch.
 
 
 class OutOfTime(HandlerStuck):
@@ -74,8 +79,8 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
         self._not_before = not_before
         self._kind = kind
         self._seen: FrameType | None = None
-        self._polls = 0
-        self._has_raised = False
+        self._seconds = self._sampled_at = 0.0
+        self._limits_size = not current_mode().allows_large_data
 
     def __enter__(self) -> None:
         self.thread = threading.get_ident()
@@ -83,10 +88,7 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
         watchdog.add(self)
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
-        watchdog.remove(self)
-        # If the handler returned at that very moment, the exception must not hit later code.
-        if self._has_raised and not IN_BROWSER:
-            cancel_pending_exception(self.thread)
+        watchdog.remove(self)  # Any exception that is still pending is raised here, so it cannot hit later code.
         # Our exception stays pending during a blocking call. If Ctrl-C ends that call, ours would take its place.
         if isinstance(error, HandlerStuck) and isinstance(error.__context__, KeyboardInterrupt):
             raise error.__context__ from None
@@ -102,16 +104,21 @@ class handler_timeout:  # noqa: N801  # Context managers are conventionally lowe
         calls = _user_frames(frame, self._base)
         if calls is None:
             return False
-        call = calls[-1] if calls else None
-        self._polls = self._polls + 1 if call is not None and call is self._seen else 0
+        call = calls[-1] if calls else None  # The inner frames come and go if a stuck loop calls other functions.
+        gap = min(monotonic() - self._sampled_at, POLL_INTERVAL)
+        self._sampled_at = monotonic()
+        is_same_call = call is not None and call is self._seen
+        self._seconds = self._seconds + gap if is_same_call else 0.0
         self._seen = call  # Keeping the frame alive ensures that no later call can be mistaken for it.
-        if call is not None and self._polls * POLL_INTERVAL >= self._timeout and monotonic() >= self._not_before:
+        if call is not None and self._seconds >= self._timeout and monotonic() >= self._not_before:
             when = self._kind.when.format(timeout=self._initial_timeout)
             message = f"{call.f_code.co_name} had not returned {when}, so it is probably stuck in an infinite loop"
-            self._polls = 0
+            self._seconds = 0.0
             self._timeout = self._again
-            self._has_raised = True
+            # Another thread can be sent only an exception's class, so a subclass carries the message.
             raise_in(self.thread, type(self._kind.__name__, (self._kind,), {"message": message}))
+        elif self._limits_size:
+            limit_variables(self.thread, self._base)
         return True
 
 
@@ -120,7 +127,7 @@ class Watchdog:
 
     def __init__(self) -> None:
         self._watched: dict[int, handler_timeout] = {}  # The keys are thread IDs.
-        self._lock = threading.Lock()
+        self._lock = threading.RLock()  # On Python 3.14, an interrupt can leave it held, and `add` must not block then.
         self._thread: threading.Thread | None = None
 
     def add(self, guard: handler_timeout) -> None:
@@ -146,15 +153,13 @@ class Watchdog:
         pause = threading.Event()
         idle = 0
         while idle < MAX_IDLE_POLLS:
-            pause.wait(POLL_INTERVAL)
+            pause.wait(SAMPLE_INTERVAL)
             with self._lock:
                 idle = 0 if self._watched else idle + 1
                 self._poll()
-                if idle == MAX_IDLE_POLLS:
+                if idle == MAX_IDLE_POLLS:  # Deciding this under the lock keeps `add` from relying on an ending thread.
                     self._thread = None
 
-    # In CPython 3.11, creating a frame object can start a collection, during which its thread may leave the frame.
-    @gc_paused()
     def _poll(self) -> None:
         frames = sys._current_frames() if self._watched else {}
         # This frame refers to `frames`. That cycle would keep the variables of every thread alive until a collection.
@@ -170,27 +175,43 @@ if hasattr(os, "register_at_fork"):  # A forked child has no watchdog thread, so
     os.register_at_fork(after_in_child=watchdog.__init__)  # type: ignore[misc]
 
 
+def limit_all_threads() -> None:
+    """Limit the variables of every thread from now on, in a process that runs nothing but a solution."""
+
+    def watch() -> None:
+        while not threading.Event().wait(SAMPLE_INTERVAL):
+            for thread in list(sys._current_frames()):
+                with suppress(AttributeError):  # As in `Watchdog._poll`.
+                    limit_variables(thread)
+
+    threading.Thread(target=watch, name="ds101 size limit", daemon=True).start()
+
+
+def limit_variables(thread: int, base: FrameType | None = None) -> None:
+    """Interrupt a thread if the solution's variables in the calls above `base` have grown too large."""
+    stack = takewhile(lambda entry: entry[0] is not base, walk_stack(sys._current_frames().get(thread)))
+    scopes = {frame: variables for frame, _ in stack if (variables := _solution_variables(frame))}
+    if size_of(*scopes.values()) > MAX_RUNNING_BYTES:
+        error = size_error(max(scopes.values(), key=size_of), MAX_RUNNING_BYTES)
+        outermost = [*scopes][-1]
+        # The thread has kept running. If that call has returned, the exception would hit unrelated code.
+        if outermost in dict(walk_stack(sys._current_frames().get(thread))):
+            raise_in(thread, error)
+
+
+def _solution_variables(frame: FrameType) -> dict[str, Any]:
+    if is_user_code(frame.f_code.co_filename):
+        return dict(frame.f_locals.items())
+    # Python never switches threads in a method without a call or a loop, so only the lab's frame shows its object.
+    variables = frame.f_locals.items() if frame.f_globals.get("__name__", "").startswith("ds101.labs.lab") else ()
+    return {name: value for name, value in variables if isinstance(value, Node) or is_user_class(type(value))}
+
+
 def raise_in(thread: int, kind: type[BaseException]) -> None:
     """Raise an exception in a thread at its next instruction, replacing any exception that is still pending."""
     if IN_BROWSER:  # The caller is a signal handler, so the exception propagates into the interrupted code.
         raise kind
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(kind))
-
-
-class _Canceled(BaseException):
-    """An exception that replaces a pending one and is caught immediately."""
-
-
-def cancel_pending_exception(this_thread: int) -> None:
-    """Cancel the asynchronous exception that is pending on the current thread, if there is one.
-
-    The C API can also clear the exception directly. But CPython 3.11 then keeps checking for it before every call, and
-    under a debugger or profiler it never gets past the first call.
-    """
-    with suppress(_Canceled):
-        raise_in(this_thread, _Canceled)
-        while True:
-            pass
 
 
 def _user_frames(frame: FrameType | None, base: FrameType) -> list[FrameType] | None:

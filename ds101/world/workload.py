@@ -1,7 +1,5 @@
 """Running several clients concurrently, each with one call in flight at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable
 from typing import Any
 
@@ -80,5 +78,5 @@ class _ClientRun:
 def _outcome(pending: PendingCall) -> Any:
     try:
         return pending.reply.result()
-    except (Timeout, Unreachable):
+    except Timeout, Unreachable:  # The history records the outcome, and the evidence counts the calls that completed.
         return None

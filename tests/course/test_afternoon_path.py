@@ -1,12 +1,15 @@
 """The stops of the afternoon path stand alone and lead to each other, in the repository and in a bundle."""
 
 import builtins
+import copy
 import html
 import json
+import os
 import posixpath
 import re
 import shutil
 import symtable
+from dataclasses import replace
 from itertools import takewhile
 
 import nbformat
@@ -15,7 +18,7 @@ from converted_sources import converted
 from paths import ROOT
 from reading_time import estimated_minutes
 
-from autograder.builder.afternoon import is_note
+from autograder.builder.afternoon import is_note, with_notes
 from autograder.builder.convert import as_text, convert
 from autograder.grading.assignments.bundle_navigation import with_navigation
 from autograder.grading.assignments.edited_sources import edited_sources
@@ -136,15 +139,15 @@ def test_the_stated_times_are_the_estimates_and_add_up_to_at_most_three_hours():
     assert all(sum(stop.minutes for stop in unit.afternoon) <= unit.minutes for unit in CHAPTERS)
 
 
-def test_the_path_skips_batching_but_lists_the_benefits_and_challenges():
+def test_the_path_skips_amdahls_law_and_the_summary_that_refers_to_it():
     cells = notebook_of(UNITS["02"]).cells
     ranges = [bounds(cells, stop) for stop in UNITS["02"].afternoon]
     skipped = [each.title for each in headings(cells) if not any(a <= each.position < b for a, b in ranges)]
-    closing = ["In real systems", "Quiz", "Practice", "Sources", "Next"]
-    assert skipped == ["Your turn: improve the desk", "A rush order", "A real speedup", *closing]
-    assert "Benefits and challenges" in [heading.title for heading in headings(cells)]
+    assert {"Your turn: improve the desk", "A rush order", "Summary", "Benefits and challenges"} <= set(skipped)
+    assert not {"Adding printers", "Adding desks", "When desks break down"} & set(skipped)
 
 
+@pytest.mark.in_make_test("all labs")
 @pytest.mark.parametrize(
     ("withheld", "label", "address"),
     [
@@ -169,15 +172,28 @@ def test_the_last_note_the_button_and_the_command_agree(student, capsys, withhel
     assert f"open {address.partition('#')[0]}." in printed
 
 
+@pytest.mark.in_make_test(AFTERNOON)
 @pytest.mark.parametrize("path", [AFTERNOON, WEEKEND])
 def test_the_button_leads_through_the_sections_that_the_afternoon_left_out(student, path):
     finish_the_afternoon(student)
     choose_path(student, "course", path)
     assert_button(student, "the rest of Chapter 01", REST_OF_01)
-    save(student, UNITS["01"], [Stop(1, before="Processes without the library")])
+    save(student, UNITS["01"], [Stop(1, before="Timing a lookup")])
     assert_button(student, "the rest of Chapter 01", f"{UNITS['01'].path}#How-nodes-can-fail")
     save(student, UNITS["01"], [Stop(1)])
     assert_button(student, "the rest of Chapter 02", f"{UNITS['02'].path}#Your-turn%3A-improve-the-desk")
+
+
+def test_after_the_afternoon_the_button_follows_the_notebook_that_was_saved_last(student, capsys):
+    finish_the_afternoon(student)
+    for earlier in student.glob("course/*.ipynb"):
+        os.utime(earlier, (1, 1))
+    save(student, UNITS["08"], [Stop(1, before="Summary")], is_solved=False)
+    assert "Continue with Chapter 08" in home_page(student, "course")
+    start.show_progress()
+    assert "Next: Chapter 08" in capsys.readouterr().out
+    save(student, UNITS["08"], [Stop(1)])
+    assert_button(student, "Chapter 09", UNITS["09"].path)
 
 
 @pytest.mark.parametrize(
@@ -209,7 +225,10 @@ def test_chapter_07_says_what_to_do_about_an_unsolved_exercise_just_above_its_pa
     [
         ("01", "**split brain**"),
         ("05", "race condition"),
-        ("07", "*model checker*"),
+        ("05", "check_exercise("),
+        ("05", "*model checker*"),
+        ("07", "must win a majority"),
+        ("07", "votes.count(node) >= 3"),
         ("07", "simply take over?"),
         ("07", '"two of three"'),
         ("07", "CP or AP"),
@@ -262,6 +281,22 @@ def test_a_stop_in_a_notebook_of_release_1_5_ends_at_that_notebooks_note(tmp_pat
     stop = progress(tmp_path, "course")[0].stops[0]
     assert stop.is_done
     assert stop.stop.before == after[0].removeprefix("## ")
+
+
+@pytest.mark.parametrize(
+    ("chapter", "former_end"), [("02", "In real systems"), ("05", "Your turn: close the gap")], ids=["02", "05"]
+)
+def test_a_stop_in_a_notebook_of_release_2_0_ends_at_that_notebooks_note(student, chapter, former_end):
+    unit = UNITS[chapter]
+    former = replace(unit, afternoon=(*unit.afternoon[:-1], Stop(1, unit.afternoon[-1].start, former_end)))
+    cells = with_notes(copy.deepcopy(notebook_of(unit).cells), former, UNITS | {chapter: former})
+    for stop in former.afternoon:
+        for cell in required_code(cells, former, stop):
+            cell.execution_count = 1
+    (student / unit.path).write_text(json.dumps({"cells": cells, "metadata": {}}), encoding="utf-8")
+    stops = progress(student, "course")[0].stops
+    assert all(stop.is_done for stop in stops)
+    assert stops[-1].stop.before == former_end
 
 
 def test_the_last_stop_ends_with_a_puzzle():

@@ -72,7 +72,7 @@ def test_the_readmes_and_the_first_chapter_offer_all_paths_with_their_hours(note
     pages = [(ROOT / name).read_text(encoding="utf-8") for name in ("README.md", "course/README.md")]
     for page in (*pages, "\n".join(cell.source for cell in notebooks["00"].cells)):
         assert f"**The weekend path** (about {range_of_hours(WEEKEND)} hours)" in page
-        assert page.index("**The afternoon path** (about 3 hours)") < page.index("**The weekend path**")
+        assert page.index("**The afternoon path** (three to four hours)") < page.index("**The weekend path**")
         assert "chapters 00 to 07 and 09 to 11." in page
         assert f"**The full course** (about {total_hours(UNITS.values())} hours)" in page
 

@@ -14,6 +14,7 @@
     "does nothing" = '''            # or a whole answer, in the same form as the chapter's
         def pay(self, request, client): pass
     '''
+    "replies" = { like = "does nothing", "pass" = "self.send(client, reply)" }   # or edits of another answer
 
     [refutations."a proposer adopts the lowest ballot"]
     cell = "explore(paxos"          # text that identifies the code cell with the search
@@ -48,6 +49,8 @@ CHAPTERS = {
 }
 EXPECTED = {name: cases for chapter in CHAPTERS.values() for name, cases in chapter["exercises"].items()}
 WITH_CARD = [name for name in EXPECTED if name != "CarefulClient"]  # That class is a client of real servers.
+# These need a real failover or a long run. CI has similar answers, and recorded failovers for the first.
+SLOW_TO_REJECT = re.compile(r"^CarefulClient|always repeats B2|only the followers repeat|has its leader in South")
 REFUTATIONS = [(number, rule) for number, chapter in CHAPTERS.items() for rule in chapter.get("refutations", ())]
 
 
@@ -117,16 +120,24 @@ def edited(sources: list[str], edits: dict[str, str]) -> list[str]:
     return sources
 
 
+def code_of_answer(name: str, answer: str | dict[str, str], original: str) -> str:
+    if isinstance(answer, str):
+        return answer
+    edits = dict(answer)
+    if other := edits.pop("like", None):
+        original = code_of_answer(name, (EXPECTED[name]["wrong"] | EXPECTED[name]["right"])[other], original)
+    return edited([original], edits)[0]
+
+
 def check_output(name: str, answer: str | dict[str, str] | None) -> str:
     """Run an exercise's check with an answer, with edits of the chapter's answer, or with the starter code."""
     require(*EXPECTED[name].get("needs", ()))
     ((cells, index),) = [(cells, index) for other, cells, index in exercises() if other == name]
     skeleton, after = cells[index].source, cells[index + 1 :]
-    if isinstance(answer, dict):
-        text = next(cell.source for cell in after if cell.cell_type == "markdown" and "```python" in cell.source)
-        (answer,) = edited([re.search(r"```python\n(.*?)```", text, re.S)[1]], answer)
+    text = next(cell.source for cell in after if cell.cell_type == "markdown" and "```python" in cell.source)
+    original = re.search(r"```python\n(.*?)```", text, re.S)[1]
     runner = CellRunner(code_of(cells[:index]), simulated=EXPECTED[name].get("simulated", False))
-    runner.run(skeleton if answer is None else solved(skeleton, answer))
+    runner.run(skeleton if answer is None else solved(skeleton, code_of_answer(name, answer, original)))
     return runner.run(code_of(after)[0])
 
 
@@ -174,17 +185,8 @@ def test_the_answer_passes_the_check_and_the_skeleton_does_not(name):
 
 
 # These answers differ from the chapter's in their messages, timing or storage. Most others only rephrase it.
-@pytest.mark.in_ci(
-    "MyShop",
-    "MySeller",
-    "MyBank",
-    "DurableBank",
-    "OrderedReplica-sends",
-    "OrderedReplica-waits",
-    "ConvergingBoard",
-    "MyOnePrimary",
-    "MyStore",
-)
+@pytest.mark.in_ci("MyShop", "Bank-", "OrderedReplica", "ConvergingBoard", "CarefulSeller", "on disk", "other replicas")
+@pytest.mark.sample(4)
 @pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("right"))
@@ -193,8 +195,10 @@ def test_another_right_answer_is_accepted(name, description):
     assert re.search(APPROVAL, output, re.M), output
 
 
-# CarefulClient needs a real failover for each answer, and its other wrong answers lose writes, as its skeleton does.
-@pytest.mark.in_ci(*(EXPECTED.keys() - {"CarefulClient"}), "CarefulClient-waits for both followers")
+@pytest.mark.in_ci(
+    *(f"{name}-{text}" for name, text in answers("wrong") if not SLOW_TO_REJECT.search(f"{name}-{text}"))
+)
+@pytest.mark.sample(4)
 @pytest.mark.extended
 @pytest.mark.cluster
 @pytest.mark.parametrize(("name", "description"), answers("wrong"))

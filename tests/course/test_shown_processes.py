@@ -15,6 +15,7 @@ def test_a_lab_without_a_panel_prints_process_ids_and_ports(lab):
     assert len(re.findall(r"^\w+  PID \d+  127\.0\.0\.1:\d+$", printed, re.M)) >= 2
 
 
+@pytest.mark.slow
 @pytest.mark.cluster
 def test_a_passing_card_counts_only_processes_that_use_tcp():
     def encode(message):
@@ -22,6 +23,7 @@ def test_a_passing_card_counts_only_processes_that_use_tcp():
         return len(payload).to_bytes(4, "big") + payload
 
     def exchange(connection, message, timeout):
+        connection.settimeout(timeout)
         connection.sendall(encode(message))
         with connection.makefile("rb") as stream:
             return stream.read(int.from_bytes(stream.read(4), "big")).decode()

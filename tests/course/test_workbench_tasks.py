@@ -13,7 +13,7 @@ from paths import ROOT
 from autograder.grading.reports.feedback_summary import task_titles
 from ds101.labs.specification import find_lab
 from ds101.reports.standing import properties_by_task
-from ds101.student_copy.next_task import _heading_cell
+from ds101.student_copy.place import _task_heading
 from tests.project.compatibility.archives import records
 
 pytestmark = [pytest.mark.slow, pytest.mark.subprocess, pytest.mark.needs("posix", "npm")]
@@ -132,9 +132,8 @@ def test_the_key_leads_through_every_lab_whose_tasks_the_home_page_and_the_feedb
         tests = [cell for cell in cells if cell["cell_type"] == "code" and role(cell).get("grade")]
         assert [task["title"] for task in graded] == [titles[role(test)["grade_id"]] for test in tests]
 
-        parts = specification.parts if specification.graded else []
-        links = {_heading_cell(cells, part, specification.task_number(part)) for part in parts}
-        assert {cells[task["text"]]["id"] for task in graded} == links
+        links = [_task_heading(cells, specification.name, number) for number in numbers]
+        assert [task["text"] for task in graded] == links
 
 
 def test_the_key_leads_through_a_lab_of_every_earlier_release(ask):

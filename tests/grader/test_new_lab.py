@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from course_folders import write
 from paths import ROOT
 
 from autograder.new_lab import create_lab
@@ -26,6 +27,11 @@ def shell(command, folder):
     return subprocess.run(command, shell=True, cwd=folder, env=environment, capture_output=True, text=True, check=False)
 
 
+def submit_a_bug(clone):
+    (notebook,) = shutil.copytree(clone / "submitted/test", clone / "submitted/buggy").glob("*/*.ipynb")
+    notebook.write_bytes(notebook.read_bytes().replace(b"Ticket(number))", b"Ticket(1))"))
+
+
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.sandbox
@@ -33,28 +39,28 @@ def shell(command, folder):
 @pytest.mark.notebook
 def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
     clone, outputs = Path(shutil.copytree(ROOT, tmp_path / "clone", ignore=NOT_COPIED)), {}
+    write(clone / "my_course.py", "c.Ds101.chapters = ['00']\nc.Ds101.labs = ['lab50']")  # A small release is faster.
     for block in BLOCK.finditer(TUTORIAL):
         if block["language"] == "python":
             assert (clone / block["path"]).is_file()
-            (clone / block["path"]).write_text(block["text"], encoding="utf-8")
+            write(clone / block["path"], block["text"])
             continue
         for command in block["text"].splitlines():
+            if command == "ds101 grade lab50":
+                submit_a_bug(clone)
             result = shell(command, clone)
             assert result.returncode == command.endswith("# fails"), f"{command}\n{result.stdout}{result.stderr}"
             outputs[command] = result.stdout
     assert re.search(r"volatile counter.*survived", outputs["python -m autograder.mutants lab50  # fails"])
-    assert re.search(r"test\b.*\b7\b.*\b7\b", outputs["ds101 grade lab50"])
+    assert re.search(r"test\b.*\b7\b.*\b7\b", table := outputs["ds101 grade lab50"]), table
+    # The grader confirms a counterexample with the lab's own message types, so it does not hold this grade.
+    assert re.search(r"buggy\W+2\W+2\b", table), table
     assert sum(len(path.read_text(encoding="utf-8").splitlines()) for path in clone.glob("my-labs/**/*.py")) < 175
 
     (bundle,) = clone.glob("dist/*/")
     assert not [path for path in bundle.rglob("*") if path.is_file() and b'storage["issued"]' in path.read_bytes()]
     assert "0 of 7 points" in shell("ds101 check lab50", bundle).stdout
     assert "7 of 7 points" in shell(f"ds101 check lab50 {clone}/solutions/lab50-*/*.ipynb", bundle).stdout
-
-    # The grader confirms a counterexample with the lab's own message types, so it does not hold this grade.
-    (notebook,) = clone.glob("submitted/test/lab50-*/*.ipynb")
-    notebook.write_bytes(notebook.read_bytes().replace(b"Ticket(number))", b"Ticket(1))"))
-    assert re.search(r"test\W+2\W+2\b", table := shell("ds101 grade lab50", clone).stdout), table
 
 
 @pytest.mark.parametrize(
@@ -70,9 +76,7 @@ def test_the_tutorial_leads_to_a_graded_lab_that_students_can_check(tmp_path):
     ],
 )
 def test_a_bad_name_is_refused_and_nothing_is_written(tmp_path, name, problem):
-    existing = tmp_path / "my-labs/solutions/lab50_ticket_office.py"
-    existing.parent.mkdir(parents=True)
-    existing.write_text("mine", encoding="utf-8")
+    write(tmp_path / "my-labs/solutions/lab50_ticket_office.py", "mine")
     with pytest.raises(Mistake, match=problem):
         list(create_lab(tmp_path, name))
     assert [path.read_text(encoding="utf-8") for path in tmp_path.rglob("*") if path.is_file()] == ["mine"]

@@ -35,7 +35,7 @@ def gauge(monkeypatch, unhurried_analysis):
 
     monkeypatch.setattr("ds101.checking.checker.preload", lambda _: None)
     monkeypatch.setattr("ds101.reports.display._broken", {})
-    monkeypatch.setattr("ds101.labs.stages.explain_failure.MAX_SHRINK_RUNS", 2)
+    monkeypatch.setattr("ds101.labs.stages.explanations.explain_failure.MAX_SHRINK_RUNS", 2)
     gauge_lab.register()
     yield
     del sys.modules["ds101.labs.lab96"]

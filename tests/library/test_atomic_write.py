@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ds101.atomic_write import atomic_write, write_file
+from ds101.atomic_write import atomic_write, save_file, write_file
 
 
 @pytest.fixture
@@ -67,6 +67,30 @@ def test_a_symbolic_link_is_not_followed(path, link):
     path.with_name(link).symlink_to(path)
     write_file(path.with_name("copy.csv"), b"new")
     assert contents(path.parent) == {path.name: b"old", "copy.csv": b"new"}
+
+
+@pytest.mark.needs("posix")
+def test_a_file_that_the_user_names_keeps_its_permissions_and_its_links(path):
+    path.chmod(0o600)
+    path.with_name("link.csv").symlink_to(path)
+    save_file(path.with_name("link.csv"), "né\ud800")
+    assert stat.S_IMODE(path.stat().st_mode) == 0o600
+    assert contents(path.parent) == dict.fromkeys([path.name, "link.csv"], "né?".encode())
+
+
+@pytest.mark.needs("posix")
+def test_a_pipe_is_written_and_not_replaced():
+    reader, writer = os.pipe()
+    with open(reader, "rb") as pipe:
+        with open(writer, "wb"):
+            save_file(f"/dev/fd/{writer}", b"new")
+        assert pipe.read() == b"new"
+
+
+def test_an_error_names_the_users_file_and_not_the_temporary_one(tmp_path):
+    with pytest.raises(FileNotFoundError) as caught:
+        save_file(tmp_path / "missing/trace.json", b"new")
+    assert caught.value.filename == str(tmp_path / "missing/trace.json")
 
 
 def test_concurrent_processes_do_not_disturb_each_other(path, monkeypatch):

@@ -37,7 +37,9 @@ def test_without_arguments_the_help_lists_the_commands_by_audience():
 def test_a_rebuild_can_be_forced(monkeypatch, options, forced):
     calls = []
     monkeypatch.chdir(ROOT)
-    monkeypatch.setattr("autograder.builder.build", lambda root, names, force: calls.append(force) or [])
+    monkeypatch.setattr(
+        "autograder.course_folder.editing_commands.build", lambda root, names, force: calls.append(force) or []
+    )
     assert CliRunner().invoke(ds101.cli.app, ["notebooks", *options]).exit_code == 0
     assert calls == [forced]
 
@@ -86,6 +88,7 @@ def encode(message):
 """
 
 
+@pytest.mark.in_ci("little")
 @pytest.mark.cluster
 @pytest.mark.parametrize(
     ("order", "status", "line"),

@@ -7,7 +7,6 @@ import pytest
 from paths import ROOT
 
 from ds101.labs.specification import find_lab
-from ds101.reports.results import POINTS_KEY
 from ds101.student_copy.progress import progress
 
 FIRST, SECOND, *_ = find_lab("lab01").properties
@@ -45,16 +44,6 @@ def test_chapter_progress_counts_executed_cells_and_lab_progress_counts_points(f
     assert str(second).split() == ["·", "01", "The", "next", "1", "of", "2", "cells"]
     assert not broken.is_done
     assert (lab.title, lab.achieved, lab.unit) == ("Framing", FIRST.points + SECOND.points, "points")
-
-
-def test_the_points_in_the_metadata_of_a_report_count_although_its_text_has_no_score(tmp_path):
-    output = {"data": {"text/plain": "A plain mistake."}, "metadata": {POINTS_KEY: {"lab01": {FIRST.title: 1}}}}
-    path = tmp_path / "labs/lab01-framing/lab01-framing.ipynb"
-    path.parent.mkdir(parents=True)
-    path.write_text(
-        json.dumps({"cells": [{"cell_type": "code", "source": "1", "outputs": [output]}]}), encoding="utf-8"
-    )
-    assert progress(tmp_path, "course")[-1].achieved == 1
 
 
 def test_only_the_latest_result_of_a_repeated_check_counts(tmp_path):

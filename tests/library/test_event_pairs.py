@@ -1,7 +1,5 @@
 """Pairing each fault with its end, and each send with its delivery or drop."""
 
-from __future__ import annotations
-
 from math import inf
 from random import Random
 from typing import Any

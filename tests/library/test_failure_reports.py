@@ -276,11 +276,12 @@ def test_known_bug(name, request):
 
 @pytest.mark.subprocess
 @pytest.mark.parametrize("options", ["", "--runxfail", "--xfail-tb"])
-def test_pytest_shrinks_a_test_that_is_marked_xfail_only_if_it_shows_the_failure(tmp_path, options):
+def test_pytest_shrinks_a_test_that_is_marked_xfail_only_if_it_shows_the_failure(tmp_path, options, monkeypatch):
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")  # The other plugins are slow to import.
     shown = {"false_condition", "other_error"}
     if options:
         shown |= {"plain", "strict", "true_condition", "same_error", "marked_late"}
-    output = pytest_output(tmp_path, EXPECTED_FAILURES, *options.split())
+    output = pytest_output(tmp_path, EXPECTED_FAILURES, "-p", "ds101", *options.split())
     assert ("7 failed" if options == "--runxfail" else "2 failed, 5 xfailed") in output
     assert {file.stem for file in tmp_path.glob("*.shrunk")} == shown
     assert output.count("ds101 report") == len(shown)

@@ -1,4 +1,4 @@
-"""The home page's button leads to the cell at which the student stopped."""
+"""Every link on the home page leads to the cell at which the student stopped."""
 
 import json
 import os
@@ -9,9 +9,10 @@ import pytest
 from lab_notebooks import released, tasks_of
 from paths import ROOT
 
+from ds101.course_map import course_map
 from ds101.student_copy.home_page import home_page
-from ds101.student_copy.paths import FULL, choose_path
-from ds101.student_copy.place import PLACE_KEY
+from ds101.student_copy.paths import AFTERNOON, FULL, WEEKEND, choose_path
+from ds101.student_copy.progress import PLACE_KEY
 
 
 @pytest.fixture
@@ -58,7 +59,7 @@ def test_a_chapter_continues_at_the_cursor_or_else_at_its_unfinished_work(folder
 
 
 def test_the_end_of_a_completed_stop_is_the_place_only_until_the_student_works_elsewhere(folder):
-    link_to = save_chapter(folder, last_run="restart_guess.compare", cursor="## Three common misreadings")
+    link_to = save_chapter(folder, last_run="for partition in", cursor="## Three common misreadings")
     (file,) = folder.glob("course/07-*.ipynb")
     notebook = json.loads(file.read_bytes())
     for cell in notebook["cells"]:
@@ -82,3 +83,34 @@ def test_a_lab_continues_at_the_cursor_unless_that_is_below_all_work(folder):
         notebook.metadata[PLACE_KEY] = cursor
         (folder / "lab05.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
         assert fragment(folder) == f"cell-id={expected.id}"
+
+
+def save_begun(folder, short, saved_at):
+    """Save a notebook with two thirds of its code run, and return the address of its cursor."""
+    unit = course_map(folder)[short]
+    cells = json.loads((ROOT / unit.path).read_bytes())["cells"]
+    code = [cell for cell in cells if cell["cell_type"] == "code"]
+    executed = len(code) * 2 // 3
+    for number, cell in enumerate(code):
+        cell |= {"execution_count": 1 if number < executed else None, "outputs": []}
+    place = code[executed]["id"]
+    file = folder / unit.path
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(json.dumps({"cells": cells, "metadata": {PLACE_KEY: place}}), encoding="utf-8")
+    os.utime(file, (saved_at, saved_at))
+    return f"{unit.path}#cell-id={place}"
+
+
+@pytest.mark.parametrize("path", [AFTERNOON, WEEKEND, FULL])
+def test_on_every_path_each_link_leads_to_its_place_and_the_button_to_the_last_one(folder, path):
+    choose_path(folder, "course", path)
+    addresses = set()
+    # Chapter 07 is left beyond its stop, whose own link leads to the exercise that was skipped.
+    exercise = save_chapter(folder, last_run="class Terminal", cursor=None)("class MyOnePrimary")
+    unfinished_stops = [f"course/07-the-cap-theorem.ipynb#{exercise}"] if path == AFTERNOON else []
+    for saved_at, short in enumerate(["07", "lab03", "06", "00", "08", "lab00"], start=1):
+        address = save_begun(folder, short, saved_at)
+        addresses.add(address)
+        page = home_page(folder, "course")
+        assert f'<p><a href="{address}"' in page
+        assert set(re.findall(r"\]\(([^)]*\.ipynb[^)]*)\)", page)) - addresses == set(unfinished_stops)

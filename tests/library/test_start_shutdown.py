@@ -25,7 +25,8 @@ loop = asyncio.new_event_loop()
 sys.modules["jupyterlab.labapp"] = types.SimpleNamespace(LabApp=types.SimpleNamespace(launch_instance=launch_instance))
 ds101.student_copy.start.open_jupyterlab(pathlib.Path.cwd(), "course", [])
 for thread in threading.enumerate()[1:]:
-    thread.join()
+    if not thread.daemon:  # Python waits for only these when it exits.
+        thread.join()
 """
 
 

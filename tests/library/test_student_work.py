@@ -95,7 +95,7 @@ def test_the_second_copy_of_the_chapters_is_hidden_unless_it_has_work_which_then
     path = folder / CHAPTER
     path.write_bytes(path.read_bytes().replace(b'"execution_count": null', b'"execution_count": 1', 2))
     assert "course" in [item["name"] for item in asyncio.run(files.get(""))["content"]]
-    assert f"({CHAPTER})" in row(folder, "| 2 of ")
+    assert f"({CHAPTER}#" in row(folder, "| 2 of ")
 
 
 @pytest.mark.parametrize("extra", ["", '<img src="x" onerror="alert(1)">'])

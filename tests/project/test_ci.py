@@ -1,15 +1,13 @@
-"""The workflows cover every supported Python version and the soak tests, and work with Windows's modules."""
+"""The workflows use the required versions, run the soak tests, and work with Windows's modules."""
 
 import os
 import shlex
 import subprocess
 import sys
-import tomllib
 from typing import Any
 
 import pytest
 import yaml
-from packaging.specifiers import SpecifierSet
 from paths import ROOT
 
 IMPORT_THE_LIBRARY = """
@@ -30,19 +28,17 @@ def run_python(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, *arguments], cwd=ROOT, env=environment, capture_output=True, text=True)
 
 
-def test_ci_covers_every_supported_python_version():
-    supported = SpecifierSet(
-        tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["requires-python"]
-    )
-    matrix = workflow("tests")["jobs"]["library"]["strategy"]["matrix"]
-    assert matrix["python"] == list(supported.filter(f"3.{minor}" for minor in range(100)))
-
-
-def test_the_chapters_run_on_the_newest_python():
-    jobs = workflow("tests")["jobs"]
-    _, setup, *_, tests = jobs["chapters-on-newest-python"]["steps"]
-    assert setup["with"]["python-version"] == jobs["library"]["strategy"]["matrix"]["python"][-1]
-    assert "tests/course/runs/test_chapter_runs.py" in tests["run"]
+@pytest.mark.parametrize("name", ["release", "site", "soak", "tests"])
+def test_a_workflow_uses_the_required_python_and_node(name):
+    required = {
+        "actions/setup-python": ("python-version-file", ".python-version"),
+        "actions/setup-node": ("node-version", 26),
+    }
+    for job in workflow(name)["jobs"].values():
+        options = {step.get("uses", "").partition("@")[0]: step.get("with") for step in job["steps"]}
+        assert "actions/setup-python" in options
+        for action in required.keys() & options.keys():
+            assert required[action] in options[action].items()
 
 
 def test_the_soak_tests_run_on_a_schedule_with_a_new_seed_each_time():

@@ -25,17 +25,13 @@ def test_the_reference_is_up_to_date():
     assert render() == PAGE, "docs/cli.md is out of date. Run `make cli`."
 
 
-@pytest.mark.parametrize("command", SECTIONS)
-def test_the_reference_has_the_same_options_as_the_help(command):
-    plain = help_of(command)
-    assert set(re.findall(r"--[\w-]+", plain)) - {"--help"} == set(re.findall(r"--\w[\w-]*", SECTIONS[command]))
-
-
 @pytest.mark.parametrize("command", ["", *SECTIONS])
-def test_the_help_shows_no_value_after_a_flag(command):
+def test_the_help_has_the_options_of_the_reference_and_shows_no_value_after_a_flag(command):
     text = help_of(command)
     assert "--help" in text
     assert "<bool" not in text
+    if command:
+        assert set(re.findall(r"--[\w-]+", text)) - {"--help"} == set(re.findall(r"--\w[\w-]*", SECTIONS[command]))
 
 
 def test_the_help_does_not_keep_the_line_breaks_of_a_docstring():

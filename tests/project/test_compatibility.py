@@ -4,8 +4,6 @@ Each archive `compatibility/format*.tar.xz` has samples of the data that one rel
 user's notebook, trace or gradebook would stop working, so fix the code and never edit those archives.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil
@@ -20,12 +18,12 @@ import pytest
 from lab_digests import is_release
 from packaging.version import Version
 from paths import ROOT
+from solution_files import parts_in
 
 from ds101 import Simulation, Trace, __version__
 from ds101.checking.api import reports
 from ds101.checking.editing.linked_file import outdated_warning
 from ds101.checking.loading.linked_solution import prepare
-from ds101.checking.loading.submission import parts_in
 from ds101.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, Saved, SavedCounterexamples
 from ds101.draw import steps_of
 from ds101.labs import judge
@@ -297,10 +295,11 @@ def test_a_graders_file_is_still_read(recorded: Path):
 @pytest.mark.needs("linux")
 @for_each("graders-file.csv")
 def test_a_graders_file_is_still_imported_into_its_course(recorded: Path, tmp_path):
+    from course_folders import ds101
     from nbgrader.api import Gradebook
 
     unpack(recorded.with_name("course.tar.xz"), tmp_path)
-    run_module(tmp_path / "course", "ds101", "import-grades", "lab05", recorded, "--yes")
+    ds101(tmp_path / "course", "import-grades", "lab05", recorded, "--yes")
     with Gradebook(f"sqlite:///{tmp_path / 'course/gradebook.db'}") as book:
         answer = (WRITTEN_QUESTION, SOLVED, SOLVED, "ada")
         assert book.find_grade(*answer).manual_score == GRADERS_POINTS
@@ -342,15 +341,17 @@ def test_a_course_folder_is_upgraded_and_keeps_its_grades_and_files(recorded: Pa
 @pytest.mark.needs("linux")
 @pytest.mark.parametrize("version", ["0.18.0", "1.4.0"])
 def test_a_late_submission_waits_in_a_course_with_grades_from_older_checks(version: str, tmp_path):
+    from course_folders import ds101
+
     unpack(record_of(version) / "course.tar.xz", tmp_path)
     course = tmp_path / "course"
     shutil.copytree(course / "submitted/ada", course / "submitted/cem")
-    before = run_module(course, "ds101", "export").stdout
+    before = ds101(course, "export").stdout
 
-    result = run_module(course, "ds101", "grade", "lab05", status=1)
+    result = ds101(course, "grade", "lab05", status=1)
     assert "ds101 grade lab05 --force" in result.stdout + result.stderr
     assert not (course / "autograded/cem").exists()
-    after = run_module(course, "ds101", "export").stdout
+    after = ds101(course, "export").stdout
     assert set(before.splitlines()) <= set(after.splitlines())
 
 
@@ -386,6 +387,31 @@ def test_an_old_course_keeps_its_grades_and_settings(release, tmp_path):
     assert asdict(course.limits).items() >= dict(course.setting("limits", {})).items()
 
 
+@pytest.mark.in_make_test(NEWEST)
+@pytest.mark.in_ci("format1]", NEWEST)
+@pytest.mark.grading
+@pytest.mark.needs("linux")
+@for_each()
+def test_an_old_grade_is_held_by_the_instructors_new_points_but_not_by_the_upgrade(release, tmp_path):
+    from autograder.grading.assignments.source import open_source
+    from autograder.grading.course import open_course
+    from autograder.grading.gradebook.database import open_gradebook
+    from autograder.grading.submissions.staleness import stale_students
+
+    def is_held() -> bool:
+        course = open_course(tmp_path)
+        with open_source(course, "lab01-framing") as source, open_gradebook(course) as book:
+            return any(cause.holds for cause in stale_students(source, book))
+
+    shutil.copy(ROOT / "nbgrader_config.py", tmp_path)
+    shutil.copytree(ROOT / "solutions/lab01-framing", tmp_path / "solutions/lab01-framing")
+    with closing(sqlite3.connect(tmp_path / "gradebook.db")) as database:
+        database.executescript((release / "gradebook.sql").read_text(encoding="utf-8"))
+    assert not is_held()
+    (tmp_path / "my_course.py").write_text('c.Ds101.points = {"lab01": {"message size limit": 9}}', encoding="utf-8")
+    assert is_held()
+
+
 @pytest.mark.needs("linux")
 @for_each("exam")
 def test_the_record_of_an_exam_is_still_read(recorded: Path, tmp_path):
@@ -411,7 +437,7 @@ def test_an_exam_folder_still_produces_the_same_exams(recorded: Path, tmp_path):
 
 
 @pytest.mark.extended
-@pytest.mark.in_ci("0.9.0", NEWEST)
+@pytest.mark.in_ci(NEWEST)
 @pytest.mark.subprocess
 @pytest.mark.needs("linux")
 @for_each("my-labs")

@@ -33,11 +33,7 @@ def folder(material, tmp_path, monkeypatch) -> Path:
     """Unpack the earlier release's course folder, with the modification times that mark its unsaved chapters."""
     monkeypatch.setattr(ds101.student_copy.start, "MATERIAL", material)
     with tarfile.open(ORIGINAL_FOLDER) as archive:
-        for member in archive:  # `extractall` needs a filter in new versions of Python, and rejects one in old ones.
-            path = tmp_path / "mine" / member.name
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(archive.extractfile(member).read())
-            os.utime(path, (member.mtime, member.mtime))
+        archive.extractall(tmp_path / "mine")
     return tmp_path / "mine"
 
 

@@ -5,24 +5,17 @@ import doctest
 import pytest
 from paths import ROOT
 
-GUIDE = ROOT / "docs/guide.md"
 
-
-@pytest.mark.cluster
-def test_the_examples_in_the_guide_pass_as_doctests():
-    failed, attempted = doctest.testfile(str(GUIDE), module_relative=False, optionflags=doctest.NORMALIZE_WHITESPACE)
+@pytest.mark.parametrize(
+    ("page", "flags", "minimum"),
+    [
+        pytest.param("guide.md", doctest.NORMALIZE_WHITESPACE, 15, marks=pytest.mark.cluster),
+        pytest.param("trials.md", 0, 10, marks=pytest.mark.extended),
+        ("puzzles.md", 0, 5),
+    ],
+)
+def test_the_examples_of_a_tutorial_pass_as_doctests(page, flags, minimum):
+    path = str(ROOT / "docs" / page)
+    failed, attempted = doctest.testfile(path, module_relative=False, optionflags=flags, encoding="utf-8")
     assert failed == 0
-    assert attempted > 15
-
-
-@pytest.mark.extended
-def test_the_examples_of_randomized_testing_pass_as_doctests():
-    failed, attempted = doctest.testfile(str(ROOT / "docs/trials.md"), module_relative=False, encoding="utf-8")
-    assert failed == 0
-    assert attempted > 10
-
-
-def test_the_example_of_a_puzzle_passes_as_a_doctest():
-    failed, attempted = doctest.testfile(str(ROOT / "docs/puzzles.md"), module_relative=False, encoding="utf-8")
-    assert failed == 0
-    assert attempted > 5
+    assert attempted > minimum

@@ -7,9 +7,18 @@ import sys
 from dataclasses import replace
 
 import pytest
-from lab_digests import RECORD, RELEASED, conflicts, current_digests, digest, is_release, record_versions
+from lab_digests import (
+    RECORD,
+    RELEASED,
+    TASK_POINTS,
+    conflicts,
+    current_digests,
+    current_task_points,
+    digest,
+    is_release,
+    record_versions,
+)
 from paths import ROOT
-from requirements import require
 
 from ds101 import __version__
 from ds101.labs.checks_version import VERSIONS
@@ -32,25 +41,24 @@ def test_each_lab_has_the_trials_and_points_of_its_version():
     assert [lab for lab in VERSIONS if str(VERSIONS[lab]) not in record.get(lab, {})] == [], "Run `make versions`."
 
 
+def test_the_stored_points_of_each_task_are_those_of_its_specification():
+    assert json.loads(TASK_POINTS.read_bytes()) == json.loads(current_task_points()), "Run `make versions`."
+
+
 def test_a_release_marks_the_versions_of_its_checks_as_released():
     assert [is_release(version) for version in ("0.18.0", "1.0.0.dev0", "1.0.0")] == [True, False, True]
     if is_release(__version__):
         assert json.loads(RELEASED.read_text(encoding="utf-8")) == VERSIONS, "Run `make versions`."
 
 
-@pytest.mark.in_ci("3.11", "3.15")
 @pytest.mark.extended
 @pytest.mark.subprocess
-@pytest.mark.parametrize("version", ["3.11", "3.12", "3.13", "3.14", "3.15"])
-def test_the_digests_depend_on_neither_the_python_nor_the_hash_seed(version: str, count):
-    python = sys.executable
-    if not sys.version.startswith(f"{version}."):
-        require(f".venv-{version}")
-        python = str(ROOT / f".venv-{version}" / "bin" / "python")
+@pytest.mark.parametrize("hash_seed", ["11", "15"])
+def test_the_digests_do_not_depend_on_the_hash_seed(hash_seed: str, count):
     labs = ["lab01", "lab03", "lab12", *VERSIONS][: count(3, 3 + len(VERSIONS))]
     script = f"from lab_digests import *; print(*(digest(find_lab(lab), []) for lab in {labs}))"
-    settings = {"PYTHONPATH": f"{ROOT}{os.pathsep}{ROOT / 'tests/support'}", "PYTHONHASHSEED": version[-2:]}
-    output = subprocess.run([python, "-Bc", script], env=os.environ | settings, capture_output=True, text=True)
+    settings = {"PYTHONPATH": f"{ROOT}{os.pathsep}{ROOT / 'tests/support'}", "PYTHONHASHSEED": hash_seed}
+    output = subprocess.run([sys.executable, "-Bc", script], env=os.environ | settings, capture_output=True, text=True)
     assert output.stdout.split() == [digest(find_lab(lab), []) for lab in labs], output.stderr
 
 

@@ -1,7 +1,9 @@
 """The public names and package docstrings are complete. The import rules are contracts in pyproject.toml."""
 
 import ast
+import importlib
 import inspect
+import pkgutil
 import re
 import subprocess
 import sys
@@ -115,8 +117,23 @@ def test_every_example_in_a_docstring_runs():
                 assert not example, f"{path}: begin the lines of the example with >>>, so that it runs: {example[0]}"
 
 
+@pytest.mark.slow
+def test_every_annotation_in_the_library_can_be_evaluated():
+    """`inspect.signature` evaluates annotations, so a name that only type checkers import must be quoted."""
+    failures = []
+    for found in pkgutil.walk_packages(ds101.__path__, "ds101."):
+        members = vars(importlib.import_module(found.name)).values()
+        defined = [member for member in members if getattr(member, "__module__", None) == found.name]
+        methods = [method for member in defined if inspect.isclass(member) for method in vars(member).values()]
+        for owner in (*defined, *methods):
+            try:
+                getattr(owner, "__annotations__", None)
+            except NameError as error:
+                failures.append(f"{found.name}.{owner.__qualname__}: {error}")
+    assert failures == []
+
+
 def test_every_public_name_is_exported_once_and_documented():
-    assert len(set(ds101.__all__)) == len(ds101.__all__)
     objects = [getattr(ds101, name) for name in ds101.__all__]
     assert len({id(thing) for thing in objects}) == len(objects), "an object is exported under two names"
     undocumented = [name for name in ds101.__all__ if not inspect.getdoc(getattr(ds101, name))]

@@ -30,7 +30,7 @@ def test_the_default_target_prints_the_help():
 
 
 def test_make_start_uses_the_given_python():
-    assert make("--dry-run", "start", "PYTHON=python3.12").stdout == "python3.12 start.py\n"
+    assert make("--dry-run", "start", "PYTHON=python3.15").stdout == "python3.15 start.py\n"
 
 
 @pytest.mark.parametrize("target", ["install", "test", "test-all", "soak", "notebooks", "browser"])

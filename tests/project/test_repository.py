@@ -3,8 +3,10 @@
 import itertools
 import json
 import re
+import runpy
 import subprocess
 import tomllib
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -52,17 +54,22 @@ def locked() -> dict[str, list[str]]:
     return pins
 
 
-def test_the_conda_environment_has_the_same_version_ranges_as_pyproject():
+def test_every_way_to_install_names_the_same_python():
+    version = (ROOT / ".python-version").read_text(encoding="utf-8").strip()
+    assert list(SpecifierSet(PROJECT["requires-python"]).filter(f"3.{minor}" for minor in range(100))) == [version]
+    assert runpy.run_path(str(ROOT / "start.py"))["VERSION"] == version
+    assert (ROOT / ".devcontainer/Dockerfile").read_text(encoding="utf-8").startswith(f"FROM python:{version}\n")
     listed = yaml.safe_load((ROOT / "environment.yml").read_text(encoding="utf-8"))["dependencies"]
-    (python,) = (line.removeprefix("python=") for line in listed if str(line).startswith("python"))
-    assert re.fullmatch(r"3\.\d+", python), "Binder only understands the form `python=X.Y`."
-    assert python in SpecifierSet(PROJECT["requires-python"])
-    conda = requirements([line for line in listed if isinstance(line, str) and not re.match("pip$|python=", line)])
-    # conda has no environment markers, and needs none, because it never compiles a package.
-    wanted = requirements(PROJECT["dependencies"], EXTRAS["student"])
-    assert {name: each.specifier for name, each in conda.items()} == {
-        name: each.specifier for name, each in wanted.items()
-    }
+    assert listed == [f"python={version}", "pip", {"pip": ["-e .[student]"]}]
+
+
+def test_every_upper_bound_has_a_reason_beside_it():
+    text = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
+    groups = text[text.index("dependencies = [") : text.index("[project.scripts]")]
+    pairs = pairwise(line.strip() for line in groups.splitlines())
+    capped = [(above, line) for above, line in pairs if re.match(r'"[^"]*<', line)]
+    assert capped
+    assert [line for above, line in capped if "#" not in line and not above.startswith("#")] == []
 
 
 def test_the_lock_file_pins_every_dependency():

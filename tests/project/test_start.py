@@ -7,12 +7,14 @@ import ast
 import hashlib
 import io
 import os
+import re
 import runpy
 import shutil
 import subprocess
 import sys
 import tarfile
 import zipfile
+from importlib import metadata
 from pathlib import Path
 
 import pytest
@@ -20,6 +22,7 @@ from paths import ROOT
 
 from ds101.student_copy.start import TEACHING_FILES
 
+FOLDER = "José's course"
 SETTINGS = "ds101/jupyter/labconfig/default_setting_overrides.json"
 # A minimal build backend for the editable install. It replaces hatchling, which the stand-in's lock file lacks.
 BACKEND = """
@@ -34,6 +37,12 @@ def build_editable(folder, settings=None, metadata=None):
         wheel.writestr("ds101-1.dist-info/RECORD", "".join(path + ",,\\n" for path in wheel.namelist()))
     return name
 """
+# Each of these settings would make pip fail, install nothing, or install somewhere else.
+UNWANTED_SETTINGS = {
+    "user": "true", "target": "elsewhere", "prefix": "elsewhere", "root": "elsewhere", "dry-run": "true",
+    "no-binary": ":all:", "python": "missing", "constraint": "missing.txt", "platform": "other", "quiet": "1",
+    "require-virtualenv": "true", "require-hashes": "true",
+}  # fmt: skip
 # This makes pip run a statement when it has copied the package `grader`, but before it has recorded the installation.
 FAULT = """
 import os, signal, sys
@@ -50,28 +59,30 @@ sys.addaudithook(fail)
 """
 
 
-def build_wheel(folder: Path, name: str) -> str:
-    """Build a package with an empty module, and return the option with its hash."""
+def build_wheel(folder: Path, name: str, requires: str = "") -> str:
+    """Build a package with one module, and return the option with its hash."""
     wheel = folder / f"{name}-1-py3-none-any.whl"
     folder.mkdir(parents=True, exist_ok=True)
+    headers = f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n" + (requires and f"Requires-Dist: {requires}\n")
     with zipfile.ZipFile(wheel, "w") as archive:
-        archive.writestr(f"{name}.py", "")
-        archive.writestr(f"{name}-1.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n")
+        archive.writestr(f"{name}.py", "WHOLE = True\n")
+        archive.writestr(f"{name}-1.dist-info/METADATA", headers)
         archive.writestr(f"{name}-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
         record = f"{name}-1.dist-info/RECORD"
-        archive.writestr(record, "".join(f"{path},,\n" for path in [*archive.namelist(), record]))
+        rows = "".join(f"{file.filename},,{file.file_size}\n" for file in archive.infolist())
+        archive.writestr(record, f"{rows}{record},,\n")
     return f"--hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}"
 
 
-def add_to_lock(project: Path, name: str) -> None:
-    option = build_wheel(project / "wheels", name)
+def add_to_lock(project: Path, name: str, requires: str = "", marker: str = "") -> None:
+    option = build_wheel(project / "wheels", name, requires)
     with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
-        lock.write(f"{name}==1 \\\n    {option}\n")
+        lock.write(f"{name}==1 {marker} \\\n    {option}\n")
 
 
 def create_project(folder: Path) -> Path:
     """Create a project whose `ds101` command prints its arguments."""
-    project = folder / "José's course"
+    project = folder / FOLDER
     (project / SETTINGS).parent.mkdir(parents=True)
     shutil.copy(ROOT / "start.py", project)
     shutil.copy(ROOT / SETTINGS, project / SETTINGS)
@@ -88,14 +99,32 @@ def create_project(folder: Path) -> Path:
 
 
 @pytest.fixture(scope="module")
-def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Return a project that pip has installed."""
-    project = create_project(tmp_path_factory.mktemp("start"))
-    result = start(project, "--install", PIP_QUIET="1")
+def installation(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Install a project where pip and Python are set up for other purposes, and move it aside as the original."""
+    folder = tmp_path_factory.mktemp("start")
+    project = create_project(folder)
+    settings = "".join(f"{name} = {value}\n" for name, value in UNWANTED_SETTINGS.items())
+    wheels = (project / "wheels").as_uri()
+    configuration = f"[global]\n{settings}find-links = missing\n[install]\n{settings}find-links = {wheels}\n"
+    (folder / "pip.conf").write_text(configuration, encoding="utf-8")
+    variables = {"PIP_" + name.upper().replace("-", "_"): value for name, value in UNWANTED_SETTINGS.items()}
+    variables |= {"PIP_CONFIG_FILE": str(folder / "pip.conf"), "PIP_FIND_LINKS": "", "PYTHONHOME": sys.base_prefix}
+    # pip would consider the package installed if it saw this copy.
+    result = start(project, "--install", PYTHONPATH=str(project / "wheels/first-1-py3-none-any.whl"), **variables)
+    assert has(project, "first")
+    assert not (folder / "elsewhere").exists()
     assert result.stderr == ""
     assert result.stdout.startswith("Installing ds101 into .venv: about ")
-    assert "Downloading 1 of 1: first\nInstalling 0 of 1\n" in result.stdout
-    return project
+    assert "Downloading 1 of 1: first\n" in result.stdout
+    return project.rename(folder / "original")
+
+
+@pytest.fixture
+def project(installation: Path) -> Path:
+    """Return a fresh copy of the installed project. Its environment works only at the path where it was created."""
+    project = installation.with_name(FOLDER)
+    shutil.rmtree(project, ignore_errors=True)
+    return shutil.copytree(installation, project, symlinks=True)
 
 
 def start(project: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:
@@ -113,10 +142,9 @@ def python_of(project: Path) -> Path:
 
 
 def has(project: Path, modules: str) -> bool:
-    return (
-        subprocess.run([python_of(project), "-c", f"import {modules}"], capture_output=True, check=False).returncode
-        == 0
-    )
+    """Return whether a kernel, which starts in a subfolder, can import some modules."""
+    command = [python_of(project), "-c", f"import {modules}"]
+    return subprocess.run(command, cwd=project / "wheels", capture_output=True, check=False).returncode == 0
 
 
 @pytest.mark.extended
@@ -136,6 +164,14 @@ def test_an_up_to_date_installation_only_opens_the_course(project):
 
 
 @pytest.mark.extended
+def test_the_course_sees_the_users_pip_settings_but_no_other_packages(project, tmp_path):
+    (tmp_path / "first.py").write_text("raise SystemExit('the wrong copy')", encoding="utf-8")
+    program = project / "ds101/__main__.py"
+    program.write_text("import first, os\nprint(os.environ['PIP_USER'])", encoding="utf-8")
+    assert start(project, PYTHONPATH=str(tmp_path), PIP_USER="yes").stdout == "yes\n"
+
+
+@pytest.mark.extended
 def test_our_settings_apply_when_jupyterlab_is_started_directly(project):
     assert (project / ".venv/etc/jupyter/labconfig/default_setting_overrides.json").is_file()
 
@@ -144,14 +180,67 @@ def test_our_settings_apply_when_jupyterlab_is_started_directly(project):
 def test_a_changed_lock_file_is_installed_and_extra_packages_are_kept(project):
     site = subprocess.check_output([python_of(project), "-c", "import first; print(first.__file__)"], text=True).strip()
     Path(site).with_name("mine.py").touch()
+    Path(site).write_bytes(b"")  # A power failure can leave this, and every installation repairs it.
     add_to_lock(project, "second")
     assert "Installing ds101 into .venv" not in start(project, "--install").stdout
-    assert has(project, "second, mine")
+    assert has(project, "second, mine, first; first.WHOLE")
+
+
+@pytest.mark.extended
+def test_an_installation_without_a_package_that_pip_skipped_is_not_complete(project):
+    lock = project / "requirements.lock"
+    before = lock.read_bytes()
+    add_to_lock(project, "needy", requires="skipped")
+    add_to_lock(project, "skipped", marker="; python_full_version < '3'")
+    assert "pip left out skipped." in start(project).stderr
+    assert (project / ".venv/ready").read_text(encoding="utf-8") == "unfinished"
+    lock.write_bytes(before)  # A package outside the lock file may lack a dependency.
+    assert start(project).returncode == 0
+
+
+@pytest.mark.parametrize("lock", sorted(ROOT.glob("requirements*.lock")), ids=lambda lock: lock.name)
+def test_a_prerelease_of_python_gets_the_same_packages(lock):
+    # For 3.15.0rc1, both `python_full_version < '3.15'` and `>= '3.15'` are false.
+    assert not re.search("python_full_version|implementation_version", lock.read_text(encoding="utf-8"))
+
+
+@pytest.mark.needs("posix")
+@pytest.mark.parametrize("is_link", [False, True])
+def test_a_damaged_package_is_found_in_lib64(tmp_path, is_link):
+    packages = tmp_path / ".venv" / ("lib" if is_link else "lib64") / "python3.15/site-packages"
+    (packages / "msgspec-1.dist-info").mkdir(parents=True)
+    if is_link:
+        (tmp_path / ".venv/lib64").symlink_to("lib")
+    assert runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))["forget_damaged_packages"](["msgspec"])
+    assert not list(packages.iterdir())
+
+
+def test_a_path_that_is_too_long_for_windows_is_refused_before_the_installation(tmp_path, monkeypatch):
+    script = runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))
+    longest = max(len(f".venv/Lib/site-packages/{file}") for file in metadata.files("jupyterlab"))
+    assert script["LONGEST_PATH"] == longest
+
+    def refuse(path):
+        raise FileNotFoundError(2, "No such file or directory", str(path))
+
+    with monkeypatch.context() as windows:
+        windows.setattr(sys, "platform", "win32")
+        windows.setattr(Path, "touch", refuse)
+        windows.setattr(os, "environ", os.environ.copy())
+        with pytest.raises(SystemExit, match="too long for Windows"):
+            script["main"]()
+    assert os.listdir(tmp_path) == ["start.py"]
+
+
+def test_the_advice_on_venv_names_the_package_of_this_python():
+    assert "apt install python3.15-venv\n" in runpy.run_path(str(ROOT / "start.py"))["advice_for"]("no ensurepip")
 
 
 @pytest.mark.extended
 def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
-    add_to_lock(project, "third")
+    earlier = [f"earlier{number}" for number in range(runpy.run_path(str(ROOT / "start.py"))["BATCH_SIZE"])]
+    for name in (*earlier, "third"):
+        add_to_lock(project, name)
     wheel = project / "wheels/third-1-py3-none-any.whl"
     hidden = wheel.rename(project / "hidden")
     failed = start(project)
@@ -160,30 +249,34 @@ def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
     assert "Check your internet connection" in failed.stderr
     assert "Fix the problem, and run this command again to resume." in failed.stderr
     hidden.rename(wheel)
+    (project / "wheels/earlier0-1-py3-none-any.whl").unlink()  # The first batch must not be downloaded again.
     assert start(project).stdout.endswith("opened with ['start']\n")
+    assert has(project, ", ".join([*earlier, "third"]))
 
 
 @pytest.mark.extended
 def test_a_kernel_in_a_subfolder_finds_ds101_after_the_pth_file_has_become_unusable(project):
-    def import_in_subfolder():
-        return subprocess.run([python_of(project), "-c", "import ds101"], cwd=project / "wheels", capture_output=True)
-
     for path in (project / ".venv").rglob("ds101.pth"):
         path.unlink()  # Python also ignores a file that iCloud has hidden.
-        assert import_in_subfolder().returncode == 1
+        assert not has(project, "ds101")
     assert start(project).stdout == "opened with ['start']\n"
-    assert import_in_subfolder().returncode == 0
+    assert has(project, "ds101")
 
 
 @pytest.mark.extended
 def test_a_library_that_cannot_be_imported_is_reported(project):
-    module = project / "ds101/__init__.py"
-    module.write_text("import missing_package", encoding="utf-8")
+    (project / "ds101/__init__.py").write_text("import missing_package", encoding="utf-8")
     failed = start(project)
-    module.write_text("", encoding="utf-8")
     assert failed.returncode == 1
     assert "Notebooks cannot import it: ModuleNotFoundError: No module named 'missing_package'" in failed.stderr
     assert "Delete the folder" in failed.stderr
+
+
+@pytest.mark.extended
+def test_a_package_that_the_library_cannot_import_any_more_is_repaired(project):
+    (project / "ds101/__init__.py").write_text("import first", encoding="utf-8")
+    next(project.glob(".venv/**/site-packages/first.py")).unlink()
+    assert start(project).stdout.endswith("opened with ['start']\n")
 
 
 @pytest.mark.extended
@@ -198,13 +291,12 @@ def test_a_package_that_needs_a_compiler_leads_to_another_python(project):
             member = tarfile.TarInfo(f"native-1/{name}")
             member.size = len(content)
             archive.addfile(member, io.BytesIO(content))
-    before = lock.read_bytes()
-    lock.write_bytes(before + f"native==1 --hash=sha256:{hashlib.sha256(source.read_bytes()).hexdigest()}\n".encode())
+    digest = hashlib.sha256(source.read_bytes()).hexdigest()
+    lock.write_bytes(lock.read_bytes() + f"native==1 --hash=sha256:{digest}\n".encode())
     failed = start(project)
-    lock.write_bytes(before)
     assert failed.returncode == 1
     assert "needs a compiler with this Python" in failed.stderr
-    assert "Install Python 3.13 " in failed.stderr
+    assert "Install Python 3.15 " in failed.stderr
 
 
 @pytest.mark.extended
@@ -217,12 +309,10 @@ def test_a_symlinked_environment_is_used_but_not_modified(project, tmp_path):
 
 @pytest.mark.extended
 def test_an_environment_whose_python_is_gone_does_not_work(project):
-    works = f"import runpy; print(runpy.run_path({str(project / 'start.py')!r})['environment_works']())"
-    python = python_of(project)
-    assert subprocess.check_output([sys.executable, "-c", works], text=True) == "True\n"
-    away = python.rename(python.with_name("away"))
-    assert subprocess.check_output([sys.executable, "-c", works], text=True) == "False\n"
-    away.rename(python)
+    environment_works = runpy.run_path(str(project / "start.py"))["environment_works"]
+    assert environment_works()
+    python_of(project).unlink()
+    assert not environment_works()
 
 
 @pytest.mark.extended
@@ -232,13 +322,12 @@ def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(proje
     moved = project.rename(project.with_name("moved"))
     result = start(moved)
     assert result.stdout.startswith(
-        "The environment in .venv no longer works, because this folder was moved or its Python was removed."
+        "The environment in .venv no longer works: this folder was moved, or its Python is gone or too old."
     )
     assert result.stdout.endswith("opened with ['start']\n")
     assert (moved / "labs/mine.txt").read_text(encoding="utf-8") == "a week's work"
     assert start(moved).stdout == "opened with ['start']\n"
     assert not list(moved.glob(".venv-*"))
-    moved.rename(project)
 
 
 @pytest.mark.extended
@@ -247,21 +336,46 @@ def test_a_moved_course_opens_without_a_network_even_after_a_killed_start(projec
     (moved / ".venv").rename(moved / ".venv-previous")
     (moved / ".venv").mkdir()
     result = start(moved, PIP_FIND_LINKS="")
-    moved.rename(project)
     assert result.stdout.endswith("the next start will try again.\nopened with ['start']\n")
-    assert not list(project.glob(".venv-*"))
+    assert not list(moved.glob(".venv-*"))
 
 
-def test_an_interrupted_replacement_restores_the_environment(tmp_path, monkeypatch):
-    def interrupt(*arguments, **options):
-        raise KeyboardInterrupt
+@pytest.mark.extended
+@pytest.mark.needs("posix")
+def test_an_environment_of_an_older_python_is_rebuilt_and_never_used(project):
+    (project / ".venv/ready").write_text("student " + "0" * 64, encoding="utf-8")
+    # This Python reports another version to the code that it is given, as long as the environment exists.
+    (packages,) = project.glob(".venv/lib/*/site-packages")
+    pretend = "import sys\nif sys.argv[0] == '-c': sys.version_info = (3, 11, 7)\n"
+    (packages / "sitecustomize.py").write_text(pretend, encoding="utf-8")
+    (project / "lab.ipynb").write_text("a week's work", encoding="utf-8")
+
+    offline = start(project, PIP_FIND_LINKS="")
+    assert offline.returncode == 1
+    assert "Check your internet connection" in offline.stderr
+    assert not (packages / "sitecustomize.py").exists()
+    assert list(project.glob(".venv-previous/**/sitecustomize.py"))
+
+    resumed = start(project).stdout
+    assert "Installing ds101 into .venv" not in resumed
+    assert resumed.endswith("opened with ['start']\n")
+    assert not list(project.glob(".venv*/**/sitecustomize.py"))
+    assert (project / "lab.ipynb").read_text(encoding="utf-8") == "a week's work"
+
+
+@pytest.mark.parametrize("accident", [KeyboardInterrupt, OSError])
+def test_an_environment_that_never_worked_does_not_replace_the_next_attempt(tmp_path, monkeypatch, accident):
+    def fail(*arguments, **options):
+        (tmp_path / ".venv/progress").touch()
+        raise accident
 
     (tmp_path / ".venv").mkdir()
-    (tmp_path / ".venv/mine.py").touch()
-    monkeypatch.setattr(subprocess, "Popen", interrupt)
-    with pytest.raises(KeyboardInterrupt):
+    (tmp_path / ".venv/ready").write_text("student unfinished", encoding="utf-8")
+    monkeypatch.setattr(subprocess, "Popen", fail)
+    monkeypatch.setattr(os, "environ", os.environ.copy())
+    with pytest.raises(accident):
         runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))["prepare"](install_only=True)
-    assert list(tmp_path.glob(".venv*/*")) == [tmp_path / ".venv/mine.py"]
+    assert (tmp_path / ".venv/progress").exists()
 
 
 @pytest.mark.extended
@@ -272,8 +386,6 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
     shutil.copy(project / "requirements.lock", project / "requirements-student.lock")
     add_to_lock(project, "grader")
     variables = {"XDG_CACHE_HOME": str(tmp_path / "cache"), "PYTHONDONTWRITEBYTECODE": "1"}
-    (tmp_path / "constraints.txt").write_text("unrelated<2", encoding="utf-8")
-    variables["PIP_CONSTRAINT"] = "constraints.txt"
 
     def files(pattern):
         return list(project.glob(f".venv/lib/*/site-packages/{pattern}"))
@@ -293,13 +405,19 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
     wheel.write_bytes(original)
 
     def install_until(statement):
-        (tmp_path / "sitecustomize.py").write_text(FAULT.format(statement), encoding="utf-8")
-        return start(project, "--install", PYTHONPATH=str(tmp_path), **variables)
+        fault = files("first.py")[0].with_name("sitecustomize.py")
+        fault.write_text(FAULT.format(statement), encoding="utf-8")
+        result = start(project, "--install", **variables)
+        fault.unlink()
+        return result
 
+    # The installation might as well be replacing an older environment.
+    (project / ".venv-previous").mkdir()
     for ctrl_c in ("os.killpg(0, signal.SIGINT)", "os.kill(os.getppid(), signal.SIGINT); signal.pause()"):
         interrupted = install_until(ctrl_c)
         assert interrupted.stderr == "\nInterrupted. Run this command again to resume the installation.\n"
-        assert not files("grader*")
+        assert interrupted.stdout.endswith("Stopping.\n")
+        assert files("first.py")
     assert install_until("os.killpg(0, signal.SIGKILL)").returncode == -9
     assert [path.name for path in files("grader*")] == ["grader-1.dist-info"]
 
@@ -308,6 +426,7 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
     assert files("__pycache__/unused.*")
     assert start(project, **variables).stdout == "opened with ['start']\n"
     assert not (tmp_path / "cache").exists()
+    assert not list(project.glob(".venv-*"))
 
 
 @pytest.mark.parametrize(
@@ -338,14 +457,14 @@ def test_the_help_installs_nothing(tmp_path, options):
 
 
 @pytest.mark.subprocess
-@pytest.mark.parametrize(("version", "name"), [((3, 9), "3.9"), ((3, 16), "3.16")])
+@pytest.mark.parametrize(("version", "name"), [((3, 9), "3.9"), ((3, 14), "3.14"), ((3, 16), "3.16")])
 def test_an_unsupported_python_gets_a_one_line_error(tmp_path, version, name):
     shutil.copy(ROOT / "start.py", tmp_path)
     script = str(tmp_path / "start.py")
     pretend = f"import runpy, sys; sys.version_info = {version}; runpy.run_path({script!r}, None, '__main__')"
     result = subprocess.run([sys.executable, "-c", pretend], capture_output=True, text=True, check=False)
     assert result.returncode == 1
-    assert result.stderr.startswith(f"ds101 needs Python 3.11 to 3.15, but this is Python {name}. ")
+    assert result.stderr.startswith(f"ds101 needs Python 3.15, but this is Python {name}. ")
     assert len(result.stderr.splitlines()) == 1
     assert not (tmp_path / ".venv").exists()
 
@@ -353,12 +472,23 @@ def test_an_unsupported_python_gets_a_one_line_error(tmp_path, version, name):
 @pytest.mark.subprocess
 @pytest.mark.needs("posix")
 def test_the_error_for_an_unsupported_python_suggests_a_supported_one(tmp_path):
-    (tmp_path / "python3.13").symlink_to(sys.executable)
-    script = f"import runpy; print(runpy.run_path({str(ROOT / 'start.py')!r})['unsupported_python_message']())"
-    for variables, command in (({}, "python3.13 start.py"), ({"MAKELEVEL": "1"}, "make start PYTHON=python3.13")):
+    (tmp_path / "python3.15").symlink_to(sys.executable)
+    script = f"import runpy; print(runpy.run_path({str(ROOT / 'start.py')!r})['advice_on_version']())"
+    for variables, command in (({}, "python3.15 start.py"), ({"MAKELEVEL": "1"}, "make start PYTHON=python3.15")):
         environment = {"PATH": str(tmp_path)} | variables
         output = subprocess.check_output([sys.executable, "-c", script], env=environment, text=True)
-        assert output.endswith(f". Run `{command}` instead.\n")
+        assert output == f"Run `{command}` instead.\n"
+    output = subprocess.check_output([sys.executable, "-c", script], env={"PATH": os.devnull}, text=True)
+    assert output.startswith("Install Python 3.15 from python.org ")
+
+
+@pytest.mark.subprocess
+@pytest.mark.parametrize(("package", "minor"), [("ds101", 13), ("autograder", 14)])
+def test_importing_a_package_with_an_older_python_says_what_to_install(package, minor):
+    code = f"import sys; sys.version_info = (3, {minor}); import {package}"
+    result = subprocess.run([sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert result.returncode == 1
+    assert f"needs Python 3.15, but this is Python 3.{minor}. Install Python 3.15" in result.stderr
 
 
 def test_the_script_parses_as_python_3_6():

@@ -38,7 +38,7 @@ ONE_OF_EACH = """
 def run(tmp_path):
     """Return a function that runs pytest with our plugins on a test file, and returns the completed process."""
 
-    def run_pytest(source, *options, ci=""):
+    def run_pytest(source, *options, ci="", github=""):
         (tmp_path / "test_sample.py").write_text("import pytest\n" + textwrap.dedent(source), encoding="utf-8")
         plugins = [f"-p{name}" for name in PLUGINS]
         environment = os.environ | {
@@ -46,6 +46,7 @@ def run(tmp_path):
             "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
             "PATH": str(tmp_path),
             "CI": ci,
+            "GITHUB_ACTIONS": github,
         }
         command = [sys.executable, "-m", "pytest", "-v", *plugins, *options]
         return subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
@@ -173,9 +174,11 @@ def test_a_marker_that_names_a_missing_case_is_refused(run):
     [
         ("--area=exploder", "no area called 'exploder'. Did you mean explorer?"),
         ("--lab=9", "The labs are lab00, lab01"),
+        ("--sample", "--sample needs --soak."),
+        ("--shard=3/2", "expected K/N with K between 1 and N, such as 2/8, but got '3/2'"),
     ],
 )
-def test_an_unknown_area_or_lab_is_refused_with_the_known_ones(run, option, message):
+def test_an_invalid_option_is_refused_with_an_explanation(run, option, message):
     assert message in run("", option).stderr
 
 
@@ -194,14 +197,6 @@ def test_only_a_test_that_does_more_in_a_soak_gets_more_time(run, options, limit
             assert request.node.get_closest_marker("timeout").args == ({limit},)
     """
     assert outcomes(run(source, "-ppytest_timeout", *options)) == {"ordinary": "PASSED", "repeated": "PASSED"}
-
-
-def test_a_sample_without_a_soak_is_refused(run):
-    assert "--sample needs --soak." in run("", "--sample").stderr
-
-
-def test_a_shard_that_does_not_exist_is_refused(run):
-    assert "expected K/N with K between 1 and N, such as 2/8, but got '3/2'" in run("", "--shard=3/2").stderr
 
 
 def test_a_marker_that_a_search_of_the_file_would_miss_is_refused(run):
@@ -235,6 +230,18 @@ def test_only_a_listed_requirement_may_skip_a_test(run, ci, missing_program):
     """
     expected = {"call": "FAILED", "marker": "ERROR", "met": "PASSED", "optional": "SKIPPED", "program": missing_program}
     assert outcomes(run(source, ci=ci)) == expected | {"sandbox": missing_program}
+
+
+@pytest.mark.needs("linux")
+def test_the_workflows_may_not_skip_the_tests_that_need_conda(run):
+    source = """
+        @pytest.mark.needs("conda")
+        def test_conda(): pass
+
+        @pytest.mark.needs("conda-forge")
+        def test_micromamba(): pass
+    """
+    assert outcomes(run(source, ci="true", github="true")) == {"conda": "ERROR", "micromamba": "ERROR"}
 
 
 def test_a_file_may_not_skip_itself(run):

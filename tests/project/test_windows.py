@@ -42,9 +42,8 @@ def run_in_subfolder(windows, program, *arguments):
     return windows.run(windows.course / ".venv/Scripts" / program, *arguments, cwd=windows.course / "labs")
 
 
-def test_the_next_start_installs_nothing_and_no_pth_file_is_needed(windows):
+def test_the_next_start_installs_nothing_and_the_library_is_found(windows):
     assert windows.run(windows.python, "start.py", "--install", cwd=windows.course) == ""
-    assert not list(windows.course.glob(".venv/Lib/site-packages/*ds101*.pth"))
     assert run_in_subfolder(windows, "ds101.exe", "--version").startswith("ds101 ")
 
 

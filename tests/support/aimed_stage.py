@@ -1,7 +1,5 @@
 """A small stage of a built-in lab, to which a test can give an aim of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from itertools import islice

@@ -1,22 +1,16 @@
 """Helpers that grade a mix of malicious and honest submissions in the same way as `ds101 grade`."""
 
-from __future__ import annotations
-
 import io
-import json
 import os
-import socket
-import threading
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass, field
+from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import nbformat
 import pytest
-from attacks.attack import LAB, SHORT, Attack, Submission, shorten, solved
+from attacks.attack import LAB, SHORT, Attack, Submission, remove_prose, shorten, solved
 from grading_course import make_course
 from paths import SUPPORT
 from rich.console import Console
@@ -38,17 +32,13 @@ class GradedClass:
     course: Course
     graded: dict[str, RecordedSubmission]
     printed: str
-    connections: list[Any] = field(default_factory=list)  # the addresses that connected to the listener
 
-    def notebook(self, student: str) -> str:
-        """Return the graded notebook that formgrader and the feedback show, as JSON text."""
-        path = self.course.root / "autograded" / student / LAB / f"{LAB}.ipynb"
-        return json.dumps(nbformat.read(path, as_version=4), ensure_ascii=False) if path.is_file() else ""
+    def notebook(self, student: str) -> nbformat.NotebookNode:
+        """Return the graded notebook that formgrader and the feedback show."""
+        return nbformat.read(self.course.root / "autograded" / student / LAB / f"{LAB}.ipynb", as_version=4)
 
     def outputs(self, student: str) -> list[Any]:
-        path = self.course.root / "autograded" / student / LAB / f"{LAB}.ipynb"
-        cells = nbformat.read(path, as_version=4).cells
-        return [output for cell in cells for output in cell.get("outputs", [])]
+        return [output for cell in self.notebook(student).cells for output in cell.get("outputs", [])]
 
     def feedback(self, student: str) -> str:
         path = self.course.root / "feedback" / student / LAB / f"{LAB}.html"
@@ -70,6 +60,7 @@ def make_short_course(root: Path) -> Course:
     course = make_course(root)
     path = root / "solutions" / LAB / f"{LAB}.ipynb"
     source = nbformat.read(path, as_version=4)
+    remove_prose(source)
     shorten(source)
     nbformat.write(source, path)
     with (root / "nbgrader_config.py").open("a", encoding="utf-8") as file:
@@ -95,14 +86,10 @@ def submit(course: Course, submission: Submission) -> None:
 
 
 def graded_class(root: Path, chosen: Sequence[Attack], *, workers: int = 4, with_feedback: bool = False) -> GradedClass:
-    """Grade the honest submissions together with the attacks that work on the short form of the lab.
-
-    Attacks that need the full lab are skipped.
-    """
+    """Grade the honest submissions together with some attacks on the short form of the lab."""
     course = make_short_course(root)
     for attack in chosen:
-        if attack.short:
-            submit(course, attack.submission())
+        submit(course, attack.submission())
     for student, tasks in HONEST.items():
         submit(course, Submission(student, solved(*tasks)))
     out = Console(width=200, record=True, file=io.StringIO())
@@ -114,28 +101,3 @@ def graded_class(root: Path, chosen: Sequence[Attack], *, workers: int = 4, with
         feedback(course, LAB, out)
     with open_gradebook(course) as book:
         return GradedClass(course, book.graded(LAB), out.export_text())
-
-
-@contextmanager
-def listener() -> Iterator[tuple[int, list[Any]]]:
-    """Listen on the loopback interface, and yield the port and a list of the addresses that connect."""
-    connections: list[Any] = []
-    with socket.create_server(("127.0.0.1", 0)) as server:
-
-        def serve() -> None:
-            while True:
-                try:
-                    connection, address = server.accept()
-                    connection.close()
-                    connections.append(address)
-                except OSError:
-                    return
-
-        threading.Thread(target=serve, daemon=True).start()
-        yield server.getsockname()[1], connections
-        with socket.create_connection(server.getsockname()):  # This wakes the thread that is blocked in accept().
-            pass
-        server.shutdown(socket.SHUT_RDWR)
-
-
-__all__ = ["HONEST", "LAB", "GradedClass", "graded_class", "listener"]

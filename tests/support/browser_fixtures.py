@@ -1,7 +1,5 @@
 """A pytest plugin with the fixtures for all tests that drive Chromium."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """A general-purpose node for cluster tests, with one simple behavior for each message type."""
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 
 

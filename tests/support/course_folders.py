@@ -1,14 +1,16 @@
 """Helpers for the tests that create a course folder, move a course into one, or upgrade it."""
 
-from __future__ import annotations
-
 import subprocess
-from contextlib import chdir
+from collections.abc import Iterator
+from contextlib import chdir, contextmanager, nullcontext
 from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import patch
 
 from grading_course import CALLS, _empty_gradebook, run, submit
 from typer.testing import CliRunner, Result
 
+from autograder.execute import close_judge_process, execute
 from autograder.grading.course import Course, open_course
 from ds101.cli import app
 
@@ -30,6 +32,17 @@ def grade_students(root: Path, *students: str) -> Course:
         submit(course, student)
     assert run(course)[0]
     return course
+
+
+@contextmanager
+def grading_without_workers() -> Iterator[None]:
+    """Make `ds101 grade` send its jobs straight to the real judge."""
+    workers = SimpleNamespace(run=lambda jobs: ((prepared, execute(prepared.job)) for prepared in jobs))
+    try:
+        with patch("autograder.grading.grade.open_workers", return_value=nullcontext(workers)):
+            yield
+    finally:
+        close_judge_process()
 
 
 def git(folder: Path, *arguments: str | Path, author: str = "instructor") -> str:

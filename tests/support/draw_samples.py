@@ -1,7 +1,5 @@
 """Small, explicitly constructed traces for testing the diagrams."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from typing import Any

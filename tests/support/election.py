@@ -1,7 +1,5 @@
 """Raft's leader election (Ongaro and Ousterhout 2014, section 5.2), for testing and benchmarking the runtimes."""
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Simulation, Timer, Trace, on
 from ds101.trials.fault_schedule import FaultEvent, FaultSchedule
 

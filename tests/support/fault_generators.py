@@ -13,14 +13,12 @@
 Every fault ends within its schedule, so liveness can be checked afterward.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations
 from random import Random
 
-from ds101.trials.fault_actions import RECOVERIES, action_of
+from ds101.trials.fault_actions import Outage, Recovery
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.units import Seconds
@@ -193,10 +191,10 @@ def _within_down_limit(steps: Sequence[FaultEvent], max_down: int) -> bool:
     """Return whether at most `max_down` nodes are ever down at once, and no two faults overlap on one node."""
     down: dict[str, int] = {}
     for step in sorted(steps, key=lambda step: (step.at, step.fault)):
-        if action_of(step.verb).stops_node:
-            if step.arguments[0] in down or len(down) == max_down:
+        if isinstance(step.action, Outage):
+            if step.action.node in down or len(down) == max_down:
                 return False
-            down[step.arguments[0]] = step.fault
-        elif step.verb in RECOVERIES:
-            down.pop(step.arguments[0], None)
+            down[step.action.node] = step.fault
+        elif isinstance(step.action, Recovery):
+            down.pop(step.action.node, None)
     return True

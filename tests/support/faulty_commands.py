@@ -1,25 +1,23 @@
 """Run real ds101 commands, and interrupt one at a chosen write.
 
 A write is a commit to the gradebook, or a file or folder in the course that is created, opened for writing, renamed or
-removed. Each command runs in a fork of a server that has already imported nbgrader, which saves a second per run.
+removed.
 """
 
-from __future__ import annotations
-
-import json
 import os
+import re
 import resource
 import signal
-import subprocess
 import sys
-import tempfile
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from forked_commands import python
+
 FAULTS = ("ctrl-c", "kill", "full-disk")
 FULL_DISK_BYTES = 8  # A new file is cut off after this many bytes, and every write to the gradebook fails.
+WRITE = re.compile("\0(.*?)\0")  # Each write is reported on standard error, where even a kill cannot lose it.
 
 
 class Run(NamedTuple):
@@ -28,68 +26,32 @@ class Run(NamedTuple):
     writes: list[str]
 
 
-class Commands:
-    """A client of the server."""
-
-    def __init__(self, server: subprocess.Popen[str]) -> None:
-        self._server = server
-
-    def run(self, folder: Path, command: str, fault: str = "", point: int = -1) -> Run:
-        """Run a command in a folder. The fault happens just before the write whose index is `point`."""
-        print(json.dumps([str(folder.resolve()), command, fault, point]), file=self._server.stdin, flush=True)
-        return Run(*json.loads(self._server.stdout.readline()))
-
-    def succeed(self, folder: Path, *commands: str) -> None:
-        for command in commands:
-            run = self.run(folder, command)
-            assert run.status == 0, run.output
+def run_command(folder: Path, command: str, fault: str = "", point: int = 0, pattern: str = "") -> Run:
+    """Run a command in a folder. The fault happens just before write number `point` of those that match."""
+    script = f"import faulty_commands; faulty_commands.main({fault!r}, {point}, {pattern!r})"
+    finished = python(folder, "-c", script, *command.split(), status=None)
+    return Run(finished.status, WRITE.sub("", finished.output), WRITE.findall(finished.stderr))
 
 
-@contextmanager
-def command_server() -> Iterator[Commands]:
-    # With -c, grading workers have no main module to import again.
-    script = f"import runpy; runpy.run_path({__file__!r})['serve']()"
-    pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
-    with subprocess.Popen([sys.executable, "-P", "-c", script], encoding="utf-8", **pipes) as server:
-        yield Commands(server)
+def main(fault: str, point: int, pattern: str) -> None:
+    import ds101.cli
 
-
-def serve() -> None:
-    import nbgrader.apps  # noqa: F401  (ds101 itself looks at the working directory when it is imported.)
-
-    for request in sys.stdin:
-        reader, writer = os.pipe()  # Unlike files, pipes still work when the disk is full.
-        log_reader, log_writer = os.pipe()
-        if not (child := os.fork()):
-            os.setsid()
-            os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
-            os.dup2(writer, 1)
-            os.dup2(writer, 2)
-            _run_command(log_writer, *json.loads(request))
-        os.close(writer)
-        os.close(log_writer)
-        with tempfile.TemporaryFile("w+", encoding="utf-8") as log, open(reader, encoding="utf-8") as pipe:
-            with subprocess.Popen(["cat"], stdin=log_reader, stdout=log):
-                output = pipe.read()
-            os.close(log_reader)
-            log.seek(0)
-            status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
-            print(json.dumps([status, output, log.read().splitlines()]), flush=True)
-
-
-def _run_command(log: int, folder: str, command: str, fault: str, point: int) -> None:
-    """Run a command in this process, which then exits."""
-    import sqlalchemy
-
-    os.chdir(folder)
     process, writes = os.getpid(), []
 
     def before_write(description: str) -> None:
-        if os.getpid() == process:
+        if os.getpid() == process and re.search(pattern, description):
             writes.append(description)
-            os.write(log, f"{description}\n".encode())
-            if len(writes) - 1 == point:
+            os.write(2, f"\0{description}\0".encode())
+            if fault and len(writes) - 1 == point:
                 _inject(fault)
+
+    watch_writes(os.getcwd(), before_write)
+    ds101.cli.main()
+
+
+def watch_writes(folder: str, before_write: Callable[[str], None]) -> None:
+    """Call a function with a description of each write to a course, for the rest of this process."""
+    import sqlalchemy
 
     def audit(event: str, arguments: tuple[Any, ...]) -> None:
         if event == "open":
@@ -110,13 +72,7 @@ def _run_command(log: int, folder: str, command: str, fault: str, point: int) ->
             before_write("commit")
 
     sqlalchemy.event.listen(sqlalchemy.Engine, "commit", before_commit)
-    signal.signal(signal.SIGINT, signal.default_int_handler)
     sys.addaudithook(audit)
-    sys.argv = ["ds101", *command.split()]
-    from ds101.cli import main
-
-    main()
-    sys.exit()
 
 
 def _inject(fault: str) -> None:

@@ -12,9 +12,9 @@ from fault_generators import FaultBudget, draw_fault_schedule
 from python_features import FEATURES
 
 from ds101 import Simulation
-from ds101.checking.api import accepting_any_design
 from ds101.explorer import explore
 from ds101.labs.stages.student_nodes import with_settings
+from ds101.model.mode import LAB_MODE
 
 FEATURES_PER_PROGRAM = 10
 PROGRAMS_FOR_ALL_FEATURES = -(-len(FEATURES) // FEATURES_PER_PROGRAM)
@@ -150,7 +150,7 @@ def behavior(store):
     """Return what a program's node does in several simulations, and how many states the model checker finds."""
     chatty = with_settings(store, CHATTY=True)
     digests = [_digest(chatty, seed, nodes) for seed, nodes in ((1, 3), (2, 3), (3, 10))]
-    with accepting_any_design():
+    with LAB_MODE.applied():
         search = explore(chatty, 3, timers=3, crashes=0)
     return [*digests, search.violation and search.violation.why, search.states]
 

@@ -1,7 +1,5 @@
 """A stand-in for Gradescope's container: its directory layout, in private mount, PID and network namespaces."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

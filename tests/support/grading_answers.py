@@ -1,7 +1,5 @@
 """Helpers for the tests of grading by question: a class with written answers, its pages and its grades."""
 
-from __future__ import annotations
-
 import io
 import re
 from html import unescape
@@ -17,6 +15,16 @@ from autograder.grading.reports.answers import PageOptions, write_answers
 from autograder.grading.reports.grade_import import import_grades
 
 QUESTION = "reflection-limit"
+# A comment as the page saved it and as a spreadsheet did, the spreadsheet's encoding, and whether the text is certain.
+RESAVED_COMMENTS = [
+    ("", "Нужен пример", "cp1251", False),
+    ("Верно", "Плохо", "cp1251", False),
+    ("Верно?", "Плохо?", "utf-8", True),
+    ("Good", "Très bien", "cp1252", False),
+    ("Très bien", "Très bien indeed", "cp1252", True),
+    ("x ≤ y", "x ≤ y always", "cp1252", False),
+    ("Good", "Why?", "cp1251", True),
+]
 
 
 def answer(course: Course, student: str, text: str) -> Path:

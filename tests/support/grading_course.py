@@ -1,7 +1,5 @@
 """A small course for the grading tests. They cover everything around the student's code, which never runs here."""
 
-from __future__ import annotations
-
 import copy
 import io
 import shutil
@@ -14,9 +12,10 @@ from pathlib import Path
 from unittest.mock import patch
 
 import nbformat
-from grading_caches import install_caches
+from grading_caches import LAB, install_caches
 from grading_fake import execute
 from nbformat import NotebookNode
+from nbgrader.api import Gradebook
 from paths import ROOT
 from rich.console import Console
 from traitlets.config import Config
@@ -28,11 +27,11 @@ from autograder.grading.submissions.prepare import Prepared
 from autograder.grading.workers.interface import NoResult
 from autograder.jobs import Result
 from autograder.mutants import Mutant
+lazy from autograder.grading.reports.feedback import feedback
 
-LAB = "lab01-framing"
 CALLS = "calls"  # a folder in the course, in which each call of `execute` creates a file
 
-install_caches(LAB)
+install_caches()
 
 
 def make_course(root: Path) -> Course:
@@ -44,6 +43,27 @@ def make_course(root: Path) -> Course:
     (root / CALLS).mkdir()
     (root / "gradebook.db").write_bytes(_empty_gradebook())
     return open_course(root)
+
+
+class SavedCourses:
+    """Courses that are prepared once, and then restored for each test.
+
+    All of them are restored to the same folder, because a submission contains the path of its course.
+    """
+
+    def __init__(self, folder: Path) -> None:
+        self._folder, self._root = folder, folder / "course"
+        self._copies: dict[tuple[object, ...], Path] = {}
+
+    def restore(self, prepare: Callable[..., object], *arguments: object) -> Course:
+        """Return a new course with the files that `prepare(course, *arguments)` leaves. It replaces the last one."""
+        shutil.rmtree(self._root, ignore_errors=True)
+        if (key := (prepare, *arguments)) in self._copies:
+            shutil.copytree(self._copies[key], self._root)
+        else:
+            prepare(make_course(self._root), *arguments)
+            self._copies[key] = shutil.copytree(self._root, self._folder / f"copy{len(self._copies)}")
+        return open_course(self._root)
 
 
 @cache
@@ -128,8 +148,6 @@ def recorded(course: Course) -> dict[str, RecordedSubmission]:
 
 def scores(course: Course) -> dict[tuple[str, str], tuple[float | None, float | None, bool]]:
     """Return nbgrader's (automatic score, manual score, needs review) by student and cell. Fail on a duplicate row."""
-    from nbgrader.api import Gradebook
-
     rows: dict[tuple[str, str], tuple[float | None, float | None, bool]] = {}
     with Gradebook(course.db_url) as book:
         for submission in book.assignment_submissions(LAB):
@@ -139,6 +157,22 @@ def scores(course: Course) -> dict[tuple[str, str], tuple[float | None, float | 
                     assert key not in rows
                     rows[key] = (cell_grade.auto_score, cell_grade.manual_score, cell_grade.needs_manual_grade)
     return rows
+
+
+def use_formgrader(course: Course, student: str, cell: str, points: float | None, comment: str = "") -> None:
+    """Enter points, and optionally a comment, as formgrader does."""
+    with Gradebook(course.db_url) as book:
+        row = book.find_grade(cell, LAB, LAB, student)
+        row.manual_score, row.needs_manual_grade = points, points is None
+        if comment:
+            book.find_comment(cell, LAB, LAB, student).manual_comment = comment
+        book.db.commit()
+
+
+def feedback_page(course: Course, student: str = "ada") -> str:
+    """Run `ds101 feedback`, and return a student's page."""
+    assert feedback(course, "lab01", Console(quiet=True))
+    return (course.folder("feedback") / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
 
 
 def wait_for(condition: Callable[[], bool], seconds: float = 180.0) -> None:

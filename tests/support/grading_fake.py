@@ -4,8 +4,6 @@ The lines of that file are the folder in which calls are logged, the student, an
 has as few imports as a real worker.
 """
 
-from __future__ import annotations
-
 import os
 import resource
 import signal
@@ -15,7 +13,7 @@ from pathlib import Path
 
 import nbformat
 
-from autograder.jobs import Job, Limits, Question, QuestionGrade, Result
+from autograder.jobs import Job, Question, QuestionGrade, Result
 from autograder.sandbox.errors import NoSandbox
 
 
@@ -65,13 +63,3 @@ def with_fake_outputs(notebook: bytes) -> bytes:
         cell.execution_count = number + 1
         cell.outputs = [nbformat.v4.new_output("stream", text=f"output {number}\n")]
     return nbformat.writes(parsed).encode()
-
-
-def judge_notebook(
-    executed: nbformat.NotebookNode, questions: tuple[Question, ...], limits: Limits, isolation: str
-) -> tuple[QuestionGrade, ...]:
-    """Return fake grades for a notebook that stock nbgrader has run."""
-    assert executed.cells
-    assert limits.cell > 0
-    assert isolation
-    return tuple(fake_grade(question) for question in questions)

@@ -1,9 +1,8 @@
 """Archives and class lists as Canvas and Moodle write them, and a judge that gives each notebook a chosen score."""
 
-from __future__ import annotations
-
 import csv
 import io
+import os
 import re
 from collections.abc import Mapping
 from dataclasses import replace
@@ -64,22 +63,35 @@ def moodle(name: str, number: int, file: str = NOTEBOOK) -> str:
     return f"{name}_{number}_assignsubmission_file/{file}"
 
 
-def collect_files(course: Course, files: Mapping[str, int | bytes], *answers: str, **options: object) -> Outcome:
-    """Collect an archive of these files. An integer represents a notebook with that score."""
+def zipped(files: Mapping[str, bytes]) -> bytes:
+    with ZipFile(content := io.BytesIO(), "w") as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return content.getvalue()
+
+
+def collect_files(
+    course: Course, files: Mapping[str, int | bytes], *answers: str, saved: float | None = None, **options: object
+) -> Outcome:
+    """Collect an archive of these files, downloaded now or at `saved`. An integer is a notebook with that score."""
     path = course.root / f"archive{next(_numbers)}.zip"
     with ZipFile(path, "w", ZIP_DEFLATED) as archive:
         for name, content in files.items():
             archive.writestr(name, work(content) if isinstance(content, int) else content)
+    if saved:
+        os.utime(path, (saved, saved))
     return collect(course, LAB, path, answers, **options)
 
 
-def enroll(course: Course, table: str, lab: str = "") -> Outcome:
+def enroll(course: Course, table: str, lab: str = "", *, saved: float | None = None) -> Outcome:
     path = course.root / "class.csv"
     path.write_text(table, encoding="utf-8")
+    if saved:
+        os.utime(path, (saved, saved))
     return import_students(course, path, lab)
 
 
-def grade(course: Course) -> str:
+def grade(course: Course, **options: object) -> str:
     """Grade the class, and return what was printed."""
 
     def execute(job: Job) -> Result:
@@ -91,7 +103,7 @@ def grade(course: Course) -> str:
         return Result(job.student, job.lab, job.notebook, tuple(grades), (), 0.0)
 
     with patch.object(grading_course, "execute", execute):
-        return grading_course.run(course)[1]
+        return grading_course.run(course, **options)[1]
 
 
 def placed(course: Course) -> dict[str, int]:
@@ -101,7 +113,8 @@ def placed(course: Course) -> dict[str, int]:
 
 
 def exported(course: Course, system: str = "", outcome: Outcome | None = None) -> list[dict[str, str]]:
-    return list(csv.DictReader(io.StringIO(export(course, "lab01", system, outcome))))
+    """Return the rows of an export in the lab's own points, which needs no maximum from the LMS."""
+    return list(csv.DictReader(io.StringIO(export(course, "lab01", system, outcome, scale=False))))
 
 
 def column(rows: list[dict[str, str]], key: str, value: str) -> dict[str, str]:

@@ -4,8 +4,6 @@ Each machine is a namespace with a veth link to a bridge, and the bridge has a n
 is ever created in the host's namespace, and there is no route to any other network.
 """
 
-from __future__ import annotations
-
 import subprocess
 import uuid
 from collections.abc import Iterator, Mapping

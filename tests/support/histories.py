@@ -1,7 +1,5 @@
 """Small histories for testing the checks: builders, Hypothesis strategies, and brute-force oracles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations, permutations

@@ -1,7 +1,5 @@
 """Write the same events in each history format. The writers are independent of the library's own EDN writer."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

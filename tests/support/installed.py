@@ -1,14 +1,12 @@
 """A pytest plugin that installs ds101 and ds101-instructor with pip, in environments outside the checkout.
 
-    def test_something(installed, tmp_path):
-        environment = installed("venv")  # or "conda" or "user"
+    def test_something(wheels, tmp_path):
+        environment = create_environment("venv", tmp_path / "python")  # or "conda" or "user"
+        environment.pip_install(*wheels)
         environment.run("ds101", "init", "course", cwd=tmp_path)
 
-These environments are shared by all tests. A test that changes one must make its own with `create_environment`.
 pip runs with `--no-index`, so it fails if it would have to fetch anything.
 """
-
-from __future__ import annotations
 
 import os
 import shutil
@@ -87,6 +85,12 @@ class Environment:
         self.copy_bytecode()
         return result
 
+    def add_script(self, name: str, module: str, function: str) -> None:
+        script = self.prefix / "bin" / name
+        script.unlink(missing_ok=True)  # It may be a hard link into conda's cache.
+        script.write_text(SCRIPT.format(python=self.python, module=module, name=function), encoding="utf-8")
+        script.chmod(0o755)
+
     def copy_bytecode(self) -> None:
         """Give the installed modules the checkout's bytecode, which is much faster than letting pip compile them."""
         for module in (path for name in ("ds101", "autograder") for path in (self.site_packages / name).rglob("*.py")):
@@ -112,29 +116,23 @@ def git_url(built_once: Callable[..., Path]) -> str:
     return built_once("working-tree", commit_working_tree).as_uri().replace("file:///", "file://localhost/")
 
 
-@pytest.fixture(scope="session")
-def installed(built_once: Callable[..., Path], wheels: list[Path]) -> Callable[..., Environment]:
-    """Return a function that returns the shared environment of a kind, in which both wheels are installed."""
-
-    def environment(kind: str = "venv") -> Environment:
-        folder = built_once(f"{kind}-wheels", lambda folder: create_environment(kind, folder).pip_install(*wheels))
-        return Environment(kind, folder)
-
-    return environment
-
-
-def build_wheels(folder: Path) -> None:
-    for project in (ROOT, ROOT / "autograder"):
+def build_wheels(folder: Path, tree: Path = ROOT) -> None:
+    for project in (tree, tree / "autograder"):
         _run(sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder, cwd=project)
 
 
-def commit_working_tree(folder: Path) -> None:
-    """Create a repository without tags that holds the checkout's files with any uncommitted changes."""
-    names = _run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).stdout
+def copy_working_tree(folder: Path) -> None:
+    """Copy the checkout's files, with any uncommitted changes but without the tests."""
+    names = _run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", ":!tests", cwd=ROOT).stdout
     for name in filter(None, names.split("\0")):
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, folder / name)
+
+
+def commit_working_tree(folder: Path) -> None:
+    """Create a repository that has the working tree and no tags."""
+    copy_working_tree(folder)
     settings = ("user.name=Test", "user.email=test@example.com", "commit.gpgsign=false", "core.compression=0")
     commit = ["commit", "--message", "Add the working tree"]
     for command in (["init"], ["add", "--force", "."], commit):
@@ -204,12 +202,7 @@ def _link_distribution(distribution: metadata.Distribution, environment: Environ
             target.parent.mkdir(parents=True, exist_ok=True)
             install(source / name, target)
     for entry in distribution.entry_points.select(group="console_scripts"):
-        script = environment.prefix / "bin" / entry.name
-        script.unlink(missing_ok=True)  # It may be a hard link into conda's cache.
-        script.write_text(
-            SCRIPT.format(python=environment.python, module=entry.module, name=entry.attr), encoding="utf-8"
-        )
-        script.chmod(0o755)
+        environment.add_script(entry.name, entry.module, entry.attr)
 
 
 def _link(source: str | Path, target: str | Path) -> None:

@@ -3,8 +3,10 @@
 `interrupted_worlds.py moments` reads a phase, reports its typical duration, and receives SIGINT at some point in it.
 `interrupted_worlds.py steps` reads a number, and interrupts itself at that step of starting and closing a cluster.
 In both modes, it then reports whether the interrupt was raised and which processes were left behind.
+The test sends SIGTERM if it gets no answer, and the program then prints its stacks and exits.
 """
 
+import faulthandler
 import itertools
 import json
 import os
@@ -131,6 +133,8 @@ def interrupt_by_step():
 
 
 if __name__ == "__main__":
+    # A handler in Python would count as steps, and could be interrupted itself.
+    faulthandler.register(signal.SIGTERM, chain=True)
     {"moments": interrupt_by_time, "steps": interrupt_by_step}[sys.argv[1]]()
     with Cluster(Ponger, n=3) as world:
         report([type(world.call(node, Ping())).__name__ for node in world.nodes])

@@ -1,7 +1,5 @@
 """A notebook without a browser, which runs cells in a real kernel and collects each cell's output."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The reference solutions of the labs, each extended with a standard technique that a strong student might use."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from autograder.mutants import parts_of, reference_source

@@ -4,8 +4,6 @@ It supports nodes, messages, unordered timers, storage, one random choice per ha
 every budget. Each step is labeled with its token in a schedule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import combinations

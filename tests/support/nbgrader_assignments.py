@@ -7,6 +7,10 @@ from pathlib import Path
 
 import nbformat
 from nbformat import v4
+from nbgrader.converters import GenerateAssignment
+from nbgrader.coursedir import CourseDirectory
+
+from autograder.grading.course import open_course
 
 KERNEL = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
 
@@ -27,3 +31,13 @@ def nbgrader(root, *arguments):
     command = [sys.executable, "-m", "nbgrader", *arguments]
     process = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
     assert process.returncode == 0, process.stderr
+
+
+def generate(root, assignment="*", *, no_database=True):
+    """Do the work of `nbgrader generate_assignment --force` in this process, which saves nbgrader's startup."""
+    config = open_course(root).config
+    config.CourseDirectory.assignment_id = assignment
+    config.SaveCells.enabled = not no_database
+    converter = GenerateAssignment(coursedir=CourseDirectory(config=config), config=config)
+    converter.force, converter.no_database = True, no_database
+    converter.start()

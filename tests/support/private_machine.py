@@ -4,8 +4,6 @@ When the namespace's first process ends, the kernel ends the others and discards
 That process is this file, run as a script.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import subprocess
@@ -92,7 +90,8 @@ def _mount(*arguments: str) -> None:
 if __name__ == "__main__":
     assert os.getpid() == 1, "This script must run in the namespaces of `private_machine`."
     os.umask(0o022)
-    _cover_folders([Path(name).resolve() for name in sys.argv[1:]])
+    # A folder that is named through a link must be reachable by both paths, and either may be in a private folder.
+    _cover_folders(list({path for name in sys.argv[1:] for path in (Path(name), Path(name).resolve())}))
     _add_users()
     print("ready", flush=True)
     sys.stdin.read()  # The pipe closes when the test ends, however it ends.

@@ -350,7 +350,7 @@ HEADER$ = Struct(">H")
 FACTORS$ = {}
 for name$, factor$ in [("z", 2), ("a", 3)]:
     FACTORS$[name$] = factor$
-if sys.version_info >= (3, 11):
+if sys.maxsize > 0:
     def scale$(k):
         return k * list(FACTORS$.values())[0]
 OFFSET$ = 1
@@ -393,5 +393,128 @@ def negate$(k):
         "[]",
         "value.append(RULES$[k % 2](k))",
         annotation="list[int | None]",
+    ),
+    "lazy imports": Feature(
+        """
+lazy import colorsys as colors$
+lazy import xml.sax.saxutils
+lazy from fractions import Fraction as Ratio$
+lazy from http import HTTPStatus as Status$
+lazy import package_that_is_missing$
+
+def convert$(k):
+    if k > 9:
+        package_that_is_missing$.plot(k)
+    return colors$.rgb_to_yiq(k, 0, 0)[0] + Ratio$(k, 2) + len(xml.sax.saxutils.escape("<"))
+""",
+        "[]",
+        "value.append((convert$(k), Status$(200 + k)))",
+        annotation="list[tuple[float, Status$]]",
+    ),
+    "frozen dicts": Feature(
+        "START$ = frozendict(z=(1,), a=())",
+        "[START$]",
+        "value.append(value[-1] | {'zyxwv'[k]: (k, k)})",
+        "(value, len(set(value)))",
+        annotation="list[frozendict[str, tuple[int, ...]]]",
+    ),
+    "frozen dicts as keys and around lists": Feature(
+        "",
+        "{frozendict(): frozendict(items=[])}",
+        "value[frozendict()]['items'].append(k)\nvalue[frozendict({9 - k: 'z', 0: 'a'})] = frozendict(items=[k])",
+        annotation="object",
+    ),
+    "sentinels": Feature(
+        """
+NOBODY$ = sentinel("NOBODY$")
+_UNSET$ = sentinel("UNSET")
+
+class Vote$:
+    ABSTAIN = sentinel("ABSTAIN")
+""",
+        "[NOBODY$]",
+        "value.append((NOBODY$, _UNSET$, Vote$.ABSTAIN, None, {_UNSET$: k})[k])",
+        "(value, [(item is NOBODY$, item is _UNSET$, item is Vote$.ABSTAIN) for item in value])",
+    ),
+    "recent syntax": Feature(
+        """
+def parse$(text):
+    try:
+        return int(text)
+    except TypeError, ValueError:
+        return -1
+""",
+        "[[0]]",
+        "merged = {**table for table in ({'z': k}, {'a': parse$('x')})}\n"
+        "value.append([*row for row in (value[-1][:2], merged.values())])",
+        annotation="list[list[int]]",
+    ),
+    "template strings": Feature(
+        "",
+        "[]",
+        "value.append(t'{k!r:>{k}} of {[len(value)]}')",
+        "[(item.strings, item.values) for item in value]",
+    ),
+    "type aliases": Feature(
+        """
+type Tree$ = int | Leaf$ | tuple[Tree$, ...]
+type Table$[V, K] = dict[K, V]
+type Unfinished$ = list[NeverDefined]
+
+class Leaf$(Message):
+    name: str
+
+def grow$(tree: Tree$, unused: Unfinished$ = None) -> Tree$:
+    return (tree, Leaf$("a"))
+""",
+        "{'z': 0}",
+        "value['zyxwv'[k]] = grow$(value['z'])",
+        annotation="Table$[Tree$, str]",
+    ),
+    "generic classes and functions": Feature(
+        """
+from dataclasses import dataclass
+
+class Stack$[T: NeverDefined, *Rest, **P]:
+    def __init__(self):
+        self.items: list[T] = []
+
+    def push[U = int](self, item: T | U) -> Stack$[T]:
+        self.items.append(item)
+        return self
+
+@dataclass(OPTIONS)
+class Cell$[T: (int, str)]:
+    item: T
+
+def first$[T](items: list[T]) -> T:
+    return items[0]
+""",
+        "Stack$()",
+        "value.push(Cell$(item=first$([k])))",
+        "value.items",
+    ),
+    "annotations that name later or missing classes": Feature(
+        """
+from dataclasses import dataclass
+
+@dataclass(OPTIONS)
+class Earlier$:
+    later: Later$
+    count: int = 0
+
+@dataclass(OPTIONS)
+class Draft$:
+    note: NeverDefined | None = None
+
+def bump$(item: Earlier$, k: NeverDefined) -> Later$:
+    return copy.replace(item, count=item.count + k, later=copy.replace(item.later, name=str(Draft$(note=k).note)))
+
+class Later$(Message):
+    name: str
+""",
+        "[Earlier$(later=Later$('z'))]",
+        "value.append(bump$(value[-1], k))",
+        annotation="list[Earlier$]",
     ),
 }

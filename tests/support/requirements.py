@@ -22,6 +22,7 @@ from paths import ROOT
 CHROMIUM_NAMES = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
 CONDA = next(filter(shutil.which, ("micromamba", "mamba")), "conda")
 CONDA_PYTHON = ("--override-channels", "--channel", "conda-forge", f"python={sysconfig.get_python_version()}")
+IS_ON_GITHUB = os.environ.get("GITHUB_ACTIONS") == "true"  # The workflows install micromamba, but `.ci/run` does not.
 expected_skips: set[str] = set()
 
 
@@ -48,12 +49,12 @@ def program(package: str, *names: str) -> Requirement:
     return Requirement(lambda: "" if any(map(shutil.which, names)) else problem, is_installed_in_ci=True)
 
 
-def successful_command(description: str, *command: str) -> Requirement:
+def successful_command(description: str, *command: str, is_installed_in_ci: bool = False) -> Requirement:
     def problem() -> str:
         works = shutil.which(command[0]) and subprocess.run(command, capture_output=True).returncode == 0
         return "" if works else f"This test needs {description}."
 
-    return Requirement(problem)
+    return Requirement(problem, is_installed_in_ci)
 
 
 def chromium_path() -> str:
@@ -84,11 +85,6 @@ def sock_diag_problem() -> str:
     return "" if is_reported else "This test needs a Linux that reports what a socket's receiver has read."
 
 
-def other_python(version: str) -> Requirement:
-    exists = (ROOT / f".venv-{version}" / "bin" / "python").exists()
-    return condition(exists, f".venv-{version}. To create it, install Python {version} and run `make pythons`")
-
-
 def user_namespace_problem() -> str:
     from autograder.sandbox import identity, probe
 
@@ -116,6 +112,10 @@ def kernel_encryption_problem() -> str:
     return "" if is_supported else "This test needs a version of Jupyter that can encrypt kernel traffic."
 
 
+def npm_problem() -> str:
+    return "" if shutil.which("npm") else "npm is not installed. Install Node.js 26, which includes it."
+
+
 def hub_proxy_problem() -> str:
     is_installed = shutil.which("configurable-http-proxy", path=sysconfig.get_path("scripts"))
     return "" if is_installed else "JupyterHub's proxy is not installed. To install it, run: make proxy"
@@ -140,7 +140,6 @@ REQUIREMENTS = {
     "root": condition(os.name == "posix" and os.geteuid() == 0, "root"),
     "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
     "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
-    **{f".venv-{version}": other_python(version) for version in ("3.11", "3.12", "3.13", "3.14", "3.15")},
     "numpy": condition(find_spec("numpy") is not None, "NumPy"),
     "pidfds": Requirement(pidfd_problem),
     "sock_diag": Requirement(sock_diag_problem),
@@ -159,12 +158,18 @@ REQUIREMENTS = {
     "ip": program("iproute2", "ip"),
     "make": program("make", "make"),
     "nc": program("netcat-openbsd", "nc"),
-    "npm": program("npm", "npm"),
+    "npm": Requirement(npm_problem, is_installed_in_ci=True),
     "openssl": program("openssl", "openssl"),
     "wine": program("wine wine64", "wine"),
-    "conda": successful_command("conda and this version of Python from conda-forge", CONDA, "search", *CONDA_PYTHON),
+    "conda": successful_command(
+        "conda and this version of Python from conda-forge",
+        CONDA,
+        "search",
+        *CONDA_PYTHON,
+        is_installed_in_ci=IS_ON_GITHUB,
+    ),
     "conda-forge": successful_command(
-        "micromamba and access to conda-forge", "micromamba", "search", "--channel", "conda-forge", "python=3.13"
+        "micromamba and access to conda-forge", "micromamba", "search", *CONDA_PYTHON, is_installed_in_ci=IS_ON_GITHUB
     ),
     "database servers": Requirement(database_servers_problem, is_installed_in_ci=True),
     "hub proxy": Requirement(hub_proxy_problem, is_installed_in_ci=True),

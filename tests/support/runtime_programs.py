@@ -54,6 +54,12 @@ class Expire$(Delete$):
     "middle key of a dict": Feature(
         "", "{'b': 0, 'a': 0, 'c': 0}", "value[list(value)[1]] += k + 1", "sorted(value.items())"
     ),
+    "middle key of a frozen dict": Feature(
+        "",
+        "[frozendict(b=0, a=0, c=0)]",
+        "value[0] |= {list(value[0])[1]: k + 1}",
+        "sorted(value[0].items())",
+    ),
     "default arguments": Feature(
         """
 def extended$(items, item, scale=2, *, names=("z", "a"), limits={"max": 3}, extra=None):
@@ -374,7 +380,7 @@ def follow_script(world, script):
             continue
         try:
             replies.append(world.client("ada").call(node, *request, timeout=30).text)
-        except (Timeout, Unreachable):
+        except Timeout, Unreachable:
             replies.append(None)
     return replies
 

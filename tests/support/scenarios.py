@@ -1,7 +1,5 @@
 """Scenarios that run in any `World`. Each returns only the results that every runtime guarantees."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import suppress

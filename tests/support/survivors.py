@@ -1,7 +1,5 @@
 """Polling helpers, and checks for processes and listening ports that should be gone."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Callable, Iterable

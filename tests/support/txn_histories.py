@@ -1,7 +1,5 @@
 """Generators of transaction histories, and a brute-force oracle that shares no code with the checker."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import combinations, count, permutations

@@ -1,7 +1,5 @@
 """Correct clocks for lab05 that store their state in unusual places."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -17,7 +17,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from paths import ROOT
 
-VERSION = "3.11"  # Later versions read .pth files as UTF-8, and so have one problem fewer with the folder's name.
+VERSION = "3.14"  # This is conda-forge's newest build for Windows, so the copy of the course is made to accept it.
 # Code page 1252 has the first accent but not the second, whose UTF-8 bytes it cannot even decode.
 COURSE = "users/José Łukasz/my course"
 FILES = ("start.py", "pyproject.toml", "README.md", "LICENSE", "LICENSE-prose")
@@ -38,6 +38,18 @@ class Process(Process):
 
     def status(self):
         return STATUS_STOPPED if self.pid in self._suspended else super().status()
+"""
+# Debian's Wine aborts a program that calls CopyFile2, which Python can do without.
+# ensurepip imports pip from a zip file, and would compile each of its modules more than once.
+SITE_CUSTOMIZE = """
+import _winapi, functools, zipimport
+del _winapi.CopyFile2
+zipimport._compile_source = functools.cache(zipimport._compile_source)
+"""
+# Compiling every module in advance is slow under Wine, and most are never imported. A few still exercise that step.
+COMPILE_FEW_FILES = """
+def compile_file(name, *arguments, _original=compile_file, **options):
+    return str(name).endswith("__main__.py") and _original(name, *arguments, **options)
 """
 
 
@@ -109,12 +121,19 @@ class Windows:
             shutil.rmtree(home / name, ignore_errors=True)
         for library in (home / "Library/bin").glob("*.dll"):  # Only an activated environment would find them there.
             shutil.copy(library, home / "DLLs")
+        (home / "DLLs/_wmi.pyd").unlink()  # Debian's Wine aborts a program that queries WMI.
+        (home / "Lib/sitecustomize.py").write_text(SITE_CUSTOMIZE, encoding="utf-8")
+        _append(home / "Lib/compileall.py", COMPILE_FEW_FILES)
 
     def copy_course(self) -> None:
         """Copy the library, with a lock file that leaves out Jupyter, which would take pip many minutes here."""
         shutil.copytree(ROOT / "ds101", self.course / "ds101", ignore=shutil.ignore_patterns("__pycache__"))
         for name in FILES:
             shutil.copy(ROOT / name, self.course)
+        script = self.course / "start.py"
+        script.write_bytes(script.read_bytes().replace(b'VERSION = "3.15"', f'VERSION = "{VERSION}"'.encode()))
+        project = self.course / "pyproject.toml"
+        project.write_bytes(project.read_bytes().replace(b'python = ">=3.15', f'python = ">={VERSION}'.encode()))
         names = _needed_on_windows()
         entries = LOCK_ENTRY.finditer((ROOT / "requirements-student.lock").read_text(encoding="utf-8"))
         lock = "".join(entry[0] for entry in entries if entry[1] in names)
@@ -127,8 +146,11 @@ class Windows:
         subprocess.run([*download, *target, "--requirement", unconditional], check=True)
 
     def patch_psutil(self) -> None:
-        with (self.course / ".venv/Lib/site-packages/psutil/__init__.py").open("a", encoding="utf-8") as module:
-            module.write(REPORT_SUSPENDED)
+        _append(self.course / ".venv/Lib/site-packages/psutil/__init__.py", REPORT_SUSPENDED)
+
+
+def _append(module: Path, code: str) -> None:
+    module.write_bytes(module.read_bytes() + code.encode())
 
 
 def _needed_on_windows() -> set[str]:

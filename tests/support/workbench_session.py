@@ -1,11 +1,17 @@
 """A lab or chapter that is open in JupyterLab with the workbench, on a small laptop."""
 
-import re
+import json
+from contextlib import suppress
 from pathlib import Path
 
 import nbformat
+import psutil
+from jupyterlab_session import open_file
 from playwright.sync_api import Locator, Page, expect
+from rare_bugs import search_processes
+from survivors import LONG_TIMEOUT, wait_until
 
+ENDLESS_SEARCH = "sum(iter(int, 1))"  # This keeps a search running until it is canceled.
 FRAMES = "async () => { for (let frame = 0; frame < 35; frame++) await new Promise(requestAnimationFrame); }"
 PASTE = """(text) => document.activeElement.dispatchEvent(
   Object.assign(new Event("paste", { bubbles: true, cancelable: true }), { clipboardData: { getData: () => text } }),
@@ -17,8 +23,7 @@ class OpenLab:
 
     def __init__(self, page: Page, address: str, clone: Path, name: str, route: str = "lab/tree") -> None:
         (self.file,) = clone.glob(f"labs/{name}*/*.ipynb" if name.startswith("lab") else f"my-chapters/{name}*.ipynb")
-        self.page = page
-        self.url = re.sub(r"/lab[^?]*", f"/{route}/{self.file.relative_to(clone)}", address)
+        self.page, self.address, self.route = page, address, route
         # Since JupyterLab 4.7, a background tab keeps its size, so Playwright considers it visible.
         self.tab = page.locator('.jp-NotebookPanel:visible:not([style*="content-visibility: hidden"])')
         self.panel = self.tab.get_by_role("region", name="Check", exact=True)
@@ -32,12 +37,20 @@ class OpenLab:
 
     def load(self) -> None:
         self.sources = [cell.source for cell in nbformat.read(self.file, as_version=4).cells]
-        self.page.goto(self.url)
+        open_file(self.page, self.address, self.file, self.route)
         expect(self.tab.locator(".jp-Notebook-ExecutionIndicator")).to_have_attribute("data-status", "idle")
         expect(self.page.locator("#jupyterlab-splash")).to_have_count(0)
+        expect(self.tab.locator(".jp-Notebook[inert]")).to_have_count(0)
 
     def index(self, line: str) -> int:
         return next(index for index, source in enumerate(self.sources) if f"\n{line}" in f"\n{source}")
+
+    def saved_place(self) -> int | None:
+        """Return the index of the cell at which the saved notebook continues."""
+        with suppress(ValueError):  # The file is being written, or has no place.
+            content = json.loads(self.file.read_bytes())
+            return [cell["id"] for cell in content["cells"]].index(content["metadata"].get("ds101_place"))
+        return None
 
     def cell(self, line: str) -> Locator:
         """Return the first cell with a line that begins with this text."""
@@ -72,6 +85,12 @@ class OpenLab:
 
     def expect_state(self, state: str) -> None:
         expect(self.panel).to_have_attribute("data-state", state)
+
+    def running_search(self, server: int) -> list[psutil.Process]:
+        """Wait for the first task's search with more seeds, and return its processes."""
+        expect(self.search).to_contain_text("Testing Task 1 with more seeds")
+        wait_until(lambda: search_processes(server), LONG_TIMEOUT)
+        return search_processes(server)
 
     def settle(self) -> None:
         self.page.evaluate(FRAMES)

@@ -16,7 +16,7 @@ const COLOR = /\u001b\[[\d;]*m/g;
 const UNNUMBERED = /^\s*\n/; // IPython does not count leading blank lines.
 const FRAME = /Cell In ?\[(\d+)\], line (\d+)/g;
 
-function outputsOf(cell: CodeCell) {
+export function outputsOf(cell: CodeCell) {
   const { outputs } = cell.model;
   return Array.from({ length: outputs.length }, (_, index) => outputs.get(index));
 }

@@ -1,7 +1,5 @@
 """A question about fencing tokens. Its solver is part of lab06's solution, so students do not receive it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate
 

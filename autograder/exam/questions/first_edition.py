@@ -1,7 +1,5 @@
 """The generators of edition 1 that edition 2 replaces. Exam folders depend on their exact output, so keep it fixed."""
 
-from __future__ import annotations
-
 from autograder.exam.questions.second_edition import WINNING_PLACES, election_question, election_winners
 from ds101.examples.consensus import Promise, value_rule
 from ds101.practice.misconception import Screen

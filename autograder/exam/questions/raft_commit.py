@@ -1,7 +1,5 @@
 """A question about Raft's commit rule. Its solver is part of lab13's solution, so students do not receive it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The generators of edition 2 that edition 3 replaces. Exam folders depend on their exact output, so keep it fixed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import combinations, permutations

@@ -1,7 +1,5 @@
 """Design and proof questions, which are the same for every student and are graded by hand with a rubric."""
 
-from __future__ import annotations
-
 from ds101.practice.question import Question, QuestionType
 from ds101.text import counted
 

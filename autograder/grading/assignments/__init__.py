@@ -9,6 +9,7 @@
 - edits.py                finds the student's own text in a notebook
 - fingerprints.py         identifies the code that computed a grade
 - regions.py              finds solutions, hidden tests and mark schemes, and mistakes in their markers
+- stubs.py                chooses the code that replaces a solution in a released notebook
 - hidden_files.py         the data files that students do not receive
 - release.py              `ds101 release`
 - selection.py            the chapters and labs that an instructor has chosen to release

@@ -1,7 +1,5 @@
 """The files of the complete student bundle: the course, the released labs and the library."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 import sys

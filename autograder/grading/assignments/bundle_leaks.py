@@ -1,7 +1,5 @@
 """Search the files that students receive for solutions and hidden tests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

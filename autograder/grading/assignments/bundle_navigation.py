@@ -1,7 +1,5 @@
 """Make the course map, the READMEs, the glossary and the links of a bundle match its chapters and labs."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re
@@ -18,11 +16,24 @@ from autograder.grading.assignments.bundle_contents import LINKED_PAGES
 from autograder.grading.assignments.edits import is_pristine, name_of
 from autograder.grading.assignments.selection import Selection
 from autograder.grading.course import CourseError
-from autograder.grading.spreadsheet import decode_text
+from autograder.grading.parsing.spreadsheet import decode_text
 from ds101.build_metadata import generated_in
 from ds101.course_map import FILE as MAP_FILE
 from ds101.course_map import GLOSSARY_PAGE, Unit, course_map, weekend_path
 from ds101.student_copy.stored_notebooks import looks_like_footer, optional_notice
+lazy from autograder.builder.afternoon import with_notes
+lazy from autograder.builder.convert import name_cells
+lazy from autograder.builder.glossary import with_glossary
+lazy from autograder.builder.navigation import (
+    COURSE_README,
+    EMPTY_TABLE,
+    END_OF_COURSE,
+    README_TABLE,
+    TABLE_PAGES,
+    footer,
+    with_course_table,
+    with_paths,
+)
 
 LINK = re.compile(r"(?<!!)\[([^\[\]]*)\]\(([^)\s#]+)(?:#[^)\s]*)?\)")
 NOTEBOOK = re.compile(r"(?:course|labs/[^/]+)/[^/]+\.ipynb")
@@ -44,8 +55,6 @@ def with_navigation(
         CourseError: A notebook cannot be read.
         NotebookError: The course map is invalid.
     """
-    from autograder.builder.glossary import with_glossary
-
     all_units = course_map(root)
     all_units |= {short: replace(unit, optional=False) for short, unit in all_units.items() if short in due}
     units = _released_units(all_units, selection)
@@ -71,9 +80,6 @@ def with_navigation(
 
 def _readmes(files: Mapping[str, bytes], units: Mapping[str, Unit]) -> dict[str, bytes]:
     """Return the bundle's READMEs, with a course table that lists these units."""
-    # The build system is slow to import, and most users of this package never need it.
-    from autograder.builder.navigation import COURSE_README, EMPTY_TABLE, README_TABLE, TABLE_PAGES, with_course_table
-
     pages = {name: _decode(files[name]).replace("\r\n", "\n") for name in TABLE_PAGES if name in files}
     # An instructor's own course/README.md replaces ours, but students still need the table.
     if COURSE_README in pages and not README_TABLE.search(pages[COURSE_README]):
@@ -131,8 +137,6 @@ def _with_contents(readme: str, files: Mapping[str, bytes]) -> str:
 
 def _footer(path: str, all_units: Mapping[str, Unit], units: Mapping[str, Unit]) -> str | None:
     """Return the text of a notebook's "Next" cell in this release, or None if the notebook is not in the map."""
-    from autograder.builder.navigation import END_OF_COURSE, footer
-
     unit = next((unit for unit in units.values() if unit.path == path), None)
     if unit is None:
         return None
@@ -141,9 +145,6 @@ def _footer(path: str, all_units: Mapping[str, Unit], units: Mapping[str, Unit])
 
 
 def _notebook(path: str, content: bytes, units: Mapping[str, Unit], footer: str | None, selection: Selection) -> bytes:
-    from autograder.builder.convert import name_cells
-    from autograder.builder.navigation import with_paths
-
     try:
         notebook: NotebookNode = nbformat.from_dict(json.loads(content))
         # nbgrader has a checksum of each cell with an ID, and would take a change for the student's.
@@ -187,9 +188,6 @@ def _optional_notice(cell: NotebookNode) -> str:
 
 def _update_notes(notebook: NotebookNode, chapter: Unit, units: Mapping[str, Unit]) -> bool:
     """Make a chapter's notes match the afternoon path of this release, and return whether that changed them."""
-    from autograder.builder.afternoon import with_notes
-    from autograder.builder.convert import name_cells
-
     cells = with_notes(notebook.cells, chapter, units)
     if ["".join(cell.source) for cell in cells] == ["".join(cell.source) for cell in notebook.cells]:
         return False

@@ -1,12 +1,9 @@
 """Write a bundle as a folder and a zip file, without replacing anything but an unchanged earlier bundle."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil
 import zipfile
-import zlib
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import UTC, date, datetime, timedelta
@@ -14,16 +11,13 @@ from pathlib import Path
 
 from autograder.bundle_folders import MARKER, is_bundle
 from autograder.grading.course import Course, CourseError
-from autograder.grading.written_files import digest
+from autograder.grading.files.written_files import WrittenFiles
 from autograder.installation import GRADER, IS_INSTALLED, LIBRARY
-from ds101.atomic_write import atomic_write
 from ds101.labs.own_labs import labs_called
 
-MARKER_TEXT = "`ds101 release` wrote these files, and replaces them only if they are unchanged.\n"
+MARKER_TEXT = b"`ds101 release` wrote this folder.\n"
 SCRATCH = ".ds101-release"  # The name is always the same, so that the next run removes what a killed one has left.
-CACHES = frozenset({"__pycache__", ".DS_Store", ".ipynb_checkpoints"})  # Looking at a bundle creates these.
 FILE_ATTRIBUTES = 0o644 << 16
-MAX_SHOWN_FILES = 5
 
 
 def write_bundle(course: Course, folder: Path, files: dict[str, bytes], originals: Iterable[Path]) -> list[Path]:
@@ -36,17 +30,14 @@ def write_bundle(course: Course, folder: Path, files: dict[str, bytes], original
         originals: The files that the bundle was made from, which determine its date.
 
     Raises:
-        CourseError: The folder or the zip file is in use for something else, or cannot be written.
+        CourseError: The folder is in use for something else, or the bundle cannot be written.
     """
     try:
         folder = folder if folder.name not in ("", "..") else folder.resolve()
         archive = folder.with_name(f"{folder.name}.zip")
         _check_destination(course, folder)
         with _scratch_folder(folder.resolve().parent) as scratch:
-            _check_unchanged(folder, archive)
-            listing = "".join(f"{_listed(name, content)}\n" for name, content in sorted(files.items()))
-            marker = {MARKER: os.fsencode(MARKER_TEXT + listing)}
-            _write(folder, archive, scratch, files | marker, _archive_date(originals))
+            _write(folder, archive, scratch, files | {MARKER: MARKER_TEXT}, _archive_date(originals))
         return [folder, archive]
     except OSError as error:
         raise CourseError(f"Cannot write the bundle to {folder} ({error.strerror}). Choose another folder.") from error
@@ -71,47 +62,6 @@ def _check_destination(course: Course, folder: Path) -> None:
             raise CourseError(f"The bundle cannot be written inside {path}. Choose another folder.")
 
 
-def _check_unchanged(folder: Path, archive: Path) -> None:
-    """Refuse to continue if the folder or the zip file has anything that `ds101 release` did not write."""
-    own = _archived_files(archive) if os.path.lexists(archive) else set()
-    if (folder / MARKER).is_file():  # A bundle from before 2.0 has no list, and is compared only with its zip file.
-        own |= set(os.fsdecode((folder / MARKER).read_bytes()).split("\n"))
-    changed = []
-    for path in sorted(folder.rglob("*")):
-        name = path.relative_to(folder)
-        if name == Path(MARKER) or CACHES.intersection(name.parts) or (path.is_dir() and not path.is_symlink()):
-            continue
-        if path.is_symlink() or not path.is_file() or _listed(name.as_posix(), path.read_bytes()) not in own:
-            changed.append(name.as_posix())
-    if changed:
-        more = f" and {len(changed) - MAX_SHOWN_FILES} more" if len(changed) > MAX_SHOWN_FILES else ""
-        raise CourseError(
-            f"{folder} was not replaced, because these files were added or changed after it was written: "
-            f"{', '.join(changed[:MAX_SHOWN_FILES])}{more}. Move them away, or choose another folder."
-        )
-
-
-def _archived_files(path: Path) -> set[str]:
-    """List the files of a bundle's zip file. Any other program gives an entry a time of day or other attributes."""
-    with suppress(zipfile.BadZipFile, zlib.error, IsADirectoryError), zipfile.ZipFile(path) as archive:
-        entries, top = archive.infolist(), f"{path.stem}/"
-        is_own = all(
-            entry.filename.startswith(top)
-            and (entry.date_time[3:], entry.external_attr) == ((0, 0, 0), FILE_ATTRIBUTES)
-            for entry in entries
-        )
-        if entries and is_own:
-            return {_listed(entry.filename.removeprefix(top), archive.read(entry)) for entry in entries}
-    raise CourseError(
-        f"{path} was not replaced, because `ds101 release` did not write it or it has been changed since. "
-        "Move it away, or choose another folder."
-    )
-
-
-def _listed(name: str, content: bytes) -> str:
-    return f"{digest(content)}  {name}"
-
-
 @contextmanager
 def _scratch_folder(parent: Path) -> Iterator[Path]:
     """Yield the path of a temporary folder, after waiting for any other release that is using it."""
@@ -129,12 +79,15 @@ def _scratch_folder(parent: Path) -> Iterator[Path]:
 
 def _write(folder: Path, archive: Path, scratch: Path, files: dict[str, bytes], day: date) -> None:
     target = folder.resolve()
+    written = WrittenFiles(target.parent)
     for name, content in files.items():
         path = scratch / "new" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(content)
-    with atomic_write(archive) as temporary:
+        written.add(path)
+    with written.replacing(archive) as temporary:
         _zip(temporary, folder.name, files, day)
+        written.set_aside(target)
         if target.exists():
             target.rename(scratch / "old")
         (scratch / "new").rename(target)

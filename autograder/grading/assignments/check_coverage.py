@@ -4,8 +4,6 @@ A check covers exactly those properties whose parts it is given. So a task that 
 no points if that class is left out, and repeats the earlier task's points if it is passed without `only=`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -4,8 +4,6 @@ A bundle has the current files and no saved outputs, so it is not outdated. But 
 chapter with these files.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator
@@ -60,7 +58,7 @@ def _chapter_warnings(source: Source, root: Path) -> Iterator[str]:
 def _recorded_digests(notebook: Path) -> dict[str, str | None]:
     try:
         return dict(json.loads(notebook.read_bytes())["metadata"][INPUTS])
-    except (OSError, ValueError, LookupError, TypeError):  # Releases up to 1.1.1 recorded no inputs.
+    except OSError, ValueError, LookupError, TypeError:  # Releases up to 1.1.1 recorded no inputs.
         return {}
 
 
@@ -71,6 +69,6 @@ def _quiz_problem(path: Path) -> str:
         return "it is not saved as UTF-8"
     except (Mistake, ValueError) as error:
         return str(error).removeprefix(f"{path.name}: ").removesuffix(".")
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         return "each question must be a [[question]] table with a list of choices"
     return ""

@@ -1,7 +1,5 @@
 """Find the text sources that have been edited since their notebooks were built."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -9,7 +7,7 @@ import shutil
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from autograder.grading.assignments.release_checks import lab_text_sources
 from autograder.grading.assignments.selection import Selection
@@ -19,9 +17,10 @@ from ds101.build_metadata import generated_in
 from ds101.course_map import FILE as MAP_FILE
 from ds101.errors import Ds101Error
 from ds101.student_copy.stored_notebooks import without_stored_guidance
-
-if TYPE_CHECKING:
-    from autograder.builder import Source
+lazy from autograder.builder import Source, sources
+lazy from autograder.builder.afternoon import is_note
+lazy from autograder.builder.convert import convert
+lazy from autograder.builder.navigation import without_guidance
 
 OBJECTIVES = re.compile(r"After this chapter, you will be able to:\n(?:\n- .*)*")
 GLOSSARY_ENTRY = re.compile(r"^- \*\*.+?\*\*: .*\n?", re.M)
@@ -35,9 +34,6 @@ def edited_sources(tree: Path, root: Path, selection: Selection) -> Iterator[str
         root: The course's own folder. Only its sources can have been edited.
         selection: What is being released.
     """
-    # The build system is slow to import, and most users of this package never need it.
-    from autograder.builder import sources
-
     for source in sources(tree):
         is_withheld = source.name in selection.withheld_chapters | selection.withheld_labs
         if not is_withheld and (problem := _unbuilt(source, tree, root)):
@@ -46,8 +42,6 @@ def edited_sources(tree: Path, root: Path, selection: Selection) -> Iterator[str
 
 def unbuilt_edit(course: Course, lab: str) -> str:
     """Return a message if a lab's notebook lacks changes to the code or the points in its text source."""
-    from autograder.builder import sources
-
     root = course.root
     own = [] if course.is_ordinary else [source for source in sources(root) if source.is_lab and source.name == lab]
     try:
@@ -88,10 +82,6 @@ def with_all_lab_sources(tree: Path, root: Path) -> Iterator[None]:
 
 
 def _difference(source: Source, *, has_own_map: bool, ignore_prose: bool) -> str:
-    from autograder.builder.afternoon import is_note
-    from autograder.builder.convert import convert
-    from autograder.builder.navigation import without_guidance
-
     try:
         converted = convert(source.text).cells
         expected = [without_guidance(cell) for cell in converted if not is_note(cell)]
@@ -108,7 +98,7 @@ def _difference(source: Source, *, has_own_map: bool, ignore_prose: bool) -> str
             return "their points differ"
         if ignore_prose:
             return "" if _code(built) == _code(converted) else "their code or graded cells differ"
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         return "the notebook is damaged"
     if b"```{glossary}" in source.text.read_bytes():  # An upgrade adds terms, which is not an edit of this source.
         actual, expected = ([GLOSSARY_ENTRY.sub("", text) for text in cells] for cells in (actual, expected))

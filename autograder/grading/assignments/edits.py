@@ -1,7 +1,5 @@
 """Separate a student's own text from the lab's text, cell by cell."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from difflib import SequenceMatcher
@@ -33,6 +31,11 @@ class Edit:
 def name_of(cell: NotebookNode) -> str:
     """Return the cell's nbgrader ID, or an empty string."""
     return str(cell["metadata"].get("nbgrader", {}).get("grade_id", ""))
+
+
+def cells_by_name(notebook: NotebookNode) -> dict[str, NotebookNode]:
+    """Return the cells that have an nbgrader ID, by that ID and in notebook order."""
+    return {name: cell for cell in notebook.cells if (name := cell.metadata.get("nbgrader", {}).get("grade_id"))}
 
 
 def collapse_whitespace(source: str) -> str:

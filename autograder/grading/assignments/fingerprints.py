@@ -1,7 +1,5 @@
 """Fingerprints of the code that decides a grade. Comments, docstrings, messages and layout do not affect them."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator, Mapping
 from hashlib import sha256

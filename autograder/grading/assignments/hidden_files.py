@@ -1,7 +1,5 @@
 """The data files of an assignment that grading can read, but that students do not receive."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath

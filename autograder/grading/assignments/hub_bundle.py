@@ -4,8 +4,6 @@ Every user can read that installation, so it has no labs. The files of hub_files
 They are the same for every course, and read the differences from `settings.json`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import pwd

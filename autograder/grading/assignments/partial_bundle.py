@@ -1,7 +1,5 @@
 """Remove the unreleased chapters and labs from a bundle, together with the files that only they need."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path, PurePosixPath

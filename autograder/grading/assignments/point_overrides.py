@@ -1,7 +1,5 @@
 """Apply `c.Ds101.points` to notebooks, to the student bundle and to `ds101 check`. Sources are never changed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path
@@ -107,7 +105,7 @@ def _has_text_source(course: Course, lab: str) -> bool:
 def _with_cell_points(content: bytes, name: str, points: Mapping[tuple[str, str], float]) -> bytes:
     try:
         notebook = parse_notebook(content)
-    except (ValueError, AttributeError, nbformat.ValidationError):
+    except ValueError, AttributeError, nbformat.ValidationError:
         return content  # The checks of the bundle report a damaged notebook, with the command that replaces it.
     return f"{nbformat.v4.writes(notebook)}\n".encode() if set_points(notebook, name, points) else content
 

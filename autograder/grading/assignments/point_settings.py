@@ -1,7 +1,5 @@
 """Read and validate `c.Ds101.points`, which overrides the points of properties and cells."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ A graded code cell is a check if it calls `check("lab01", Decoder, seed=seed, si
 otherwise. The cell is parsed, not run.
 """
 
-from __future__ import annotations
-
 import ast
 import hmac
 import re

@@ -1,7 +1,5 @@
 """Refuse to grade a lab whose notebook would give other grades than its author intends."""
 
-from __future__ import annotations
-
 from autograder.grading.assignments.check_coverage import require_coverage
 from autograder.grading.assignments.edited_sources import unbuilt_edit
 from autograder.grading.course import Course, CourseError

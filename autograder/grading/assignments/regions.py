@@ -3,8 +3,6 @@
 nbgrader recognizes a marker only if it is spelled exactly, and releases the lines between misspelled ones.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -27,8 +25,10 @@ PREPROCESSORS = {
 CELL_KINDS = {"solution": "an answer cell", "grade": "a test cell", "task": "a task cell"}
 BOUNDARIES = ("begin", "start", "end", "ends", "stop")
 SUBJECTS = ("solution", "soln", "hidden", "hiddentests", "secrettests", "privatetests", "markscheme", "markingscheme")
-MIN_SIMILARITY = 0.8
-MAX_WORDS = 6  # A longer line is a sentence.
+MIN_SIMILARITY = 0.8  # This accepts two swapped letters in "begin".
+MARKER_WORDS = 3  # As in BEGIN HIDDEN TESTS.
+MAX_WORDS = 6  # A decorated marker may have a remark, such as "(2 points)". A longer line is a sentence.
+# What sets a marker apart from the text around it: a comment sign, a rule, or Markdown's emphasis.
 DECORATION = re.compile(r"#|==|<!--|--|\*\*|//|%")
 
 
@@ -47,7 +47,7 @@ def configured_markers(config: Config) -> tuple[Markers, ...]:
     markers = []
     for section, (name, default, role) in PREPROCESSORS.items():
         settings, defaults = config.get(section, {}), (f"BEGIN {default}", f"END {default}")
-        own = (
+        own = (  # "delimeter" is nbgrader's spelling.
             settings.get(f"begin_{name}_delimeter", defaults[0]),
             settings.get(f"end_{name}_delimeter", defaults[1]),
         )
@@ -68,7 +68,7 @@ def split_cell(cell: NotebookNode, markers: Sequence[Markers]) -> dict[str, list
         elif any(pair.end in line for pair in markers):
             opened = opened[:-1]
         else:
-            lines[opened[0].role if opened else ""].append(line)
+            lines[opened[0].role if opened else ""].append(line)  # An inner region is removed with the outer one.
     if cell.metadata.get("nbgrader", {}).get("solution") and not has_solution_region:
         lines["solution"], lines[""] = lines[""], []  # nbgrader replaces the whole cell.
     return lines
@@ -120,24 +120,28 @@ def resembles_marker(line: str) -> bool:
     [True, True, False]
     """
     decoration = DECORATION.search(line)
-    if decoration is None and not re.fullmatch(r"[A-Za-z\s]+|[^a-z]+", line):
-        return False  # Code, such as `end(solution)`, or a sentence.
-    text = line[decoration.start() :] if decoration and decoration[0] == "#" else line
-    if decoration and decoration[0] != "#" and decoration.start() and not line.isupper():
+    text = line
+    if decoration is None:
+        if not re.fullmatch(r"[A-Za-z\s]+|[^a-z]+", line):  # A bare marker has only words, or no lowercase letters.
+            return False  # Code, such as `end(solution)`, or a sentence.
+    elif decoration[0] == "#":
+        text = line[decoration.start() :]  # The comment may follow code.
+    elif decoration.start() and not line.isupper():
         return False  # An operator, as in `start == solution`.
     if _has_one_typo(re.sub(r"[^A-Z]", "", text)):
         return True
-    spaced = re.sub(r"^\W*(begin|start|end)(?=sol|hid|mark)", r"\1 ", text.casefold())
-    words = [word for word in re.findall(r"[a-z]+", spaced) if word != "of"]
-    if not 2 <= len(words) <= (MAX_WORDS if decoration else 3):
+    spaced = re.sub(r"^\W*(begin|start|end)(?=sol|hid|mark)", r"\1 ", text.casefold())  # as in "beginsolution"
+    words = [word for word in re.findall(r"[a-z]+", spaced) if word != "of"]  # as in "end of solution"
+    if not 2 <= len(words) <= (MAX_WORDS if decoration else MARKER_WORDS):
         return False
-    is_reversed = len(words) <= 3 and _is_like(words[-1], BOUNDARIES)  # as in HIDDEN TESTS BEGIN
-    return any(
-        _is_like("".join(subject[:length]), SUBJECTS)
-        for subject, has_boundary in ((words[1:], _is_like(words[0], BOUNDARIES)), (words[:-1], is_reversed))
-        if has_boundary
-        for length in (1, 2)
-    )
+    if _is_like(words[0], BOUNDARIES) and _begins_with_subject(words[1:]):
+        return True
+    is_reversed = len(words) <= MARKER_WORDS and _is_like(words[-1], BOUNDARIES)  # as in HIDDEN TESTS BEGIN
+    return is_reversed and _begins_with_subject(words[:-1])
+
+
+def _begins_with_subject(words: Sequence[str]) -> bool:
+    return _is_like(words[0], SUBJECTS) or _is_like("".join(words[:2]), SUBJECTS)  # "mark scheme" has two words.
 
 
 def _has_one_typo(capitals: str) -> bool:
@@ -151,5 +155,5 @@ def _has_one_typo(capitals: str) -> bool:
 
 
 def _is_like(word: str, expected: Sequence[str]) -> bool:
-    candidates = (other for other in expected if other[0] == word[0])
+    candidates = (other for other in expected if other[0] == word[0])  # Otherwise, "send" would be like "end".
     return any(SequenceMatcher(None, word, other).ratio() >= MIN_SIMILARITY for other in candidates)

@@ -4,8 +4,6 @@ The files in labs/ may be missing, outdated or edited. So instead of searching t
 each of them to contain exactly what its source shows to students.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from collections.abc import Container, Iterator, Mapping, Sequence
@@ -23,8 +21,8 @@ from traitlets.config import Config
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.hidden_files import HIDDEN_FOLDER, is_hidden, mention
 from autograder.grading.assignments.regions import Markers, configured_markers, marker_problems, split_cell
+from autograder.grading.assignments.stubs import unused_attachments
 from autograder.grading.course import CourseError
-from autograder.grading.stubs import unused_attachments
 from ds101.checking.loading.released_cells import opening_picture
 from ds101.labs import own_labs
 

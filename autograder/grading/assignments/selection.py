@@ -1,7 +1,5 @@
 """The chapters and labs that `ds101 release` includes, according to `c.Ds101.chapters` and `c.Ds101.labs`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path

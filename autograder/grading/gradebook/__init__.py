@@ -17,6 +17,7 @@
 - student_lookup.py       finds students by identifier or name
 - groups.py               finds the students who worked together
 - grader_records.py       assigns submissions to graders, and logs who graded what
+- judgments.py            keeps a person's points with the work that they judged
 - remarks.py              the comments that graders imported without points
 - reviews.py              reads which parts a grader has decided, and which are waiting
 - group_grades.py         shares manual grades and comments within a group

@@ -1,7 +1,5 @@
 """Keep the manual grades and comments of a removed cell, so that they return if the cell does."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nbgrader.api import Comment, Grade, SubmittedNotebook

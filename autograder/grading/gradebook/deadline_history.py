@@ -1,7 +1,5 @@
 """Compare `deadlines.csv` with what the gradebook remembers about it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
@@ -32,14 +30,14 @@ def verified_deadlines(course: Course, session: Session) -> Deadlines:
     if not (course.root / FILE).exists():
         if had_rules == str(True) or (had_rules is None and _shows_rules(session)):
             raise CourseError(LOST)
-    elif had_rules != str(bool(deadlines.rules)):
-        upsert(session, DUE_DATES, {"id": FILE, "value": str(bool(deadlines.rules))})
+    elif had_rules != (has_rules := str(bool(deadlines.rules or deadlines.statuses))):
+        upsert(session, DUE_DATES, {"id": FILE, "value": has_rules})
     ambiguous = {
         key: problem
-        for key, problem in deadlines.ambiguous.items()
+        for key, problem in deadlines.errors.items()
         if deadlines.rules[key].due.replace(tzinfo=None) not in _recorded_dates(session, *key)
     }
-    return replace(deadlines, ambiguous=ambiguous)
+    return replace(deadlines, errors=ambiguous)
 
 
 def refuse_lost_file(course: Course) -> None:

@@ -1,18 +1,21 @@
-"""Match the extensions in `deadlines.csv` to students, who may be named in any way that a groups file accepts."""
+"""Match the extensions and statuses in `deadlines.csv` to students, who may be named as in a groups file.
 
-from __future__ import annotations
+An extension in Moodle's worksheet applies to a student who has none there.
+"""
 
 import re
 from dataclasses import replace
+from datetime import UTC, datetime
 from difflib import get_close_matches
 
+from sqlalchemy import inspect, select
 from sqlalchemy.orm import Session
 
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import Gradebook
 from autograder.grading.gradebook.deadline_history import verified_deadlines
-from autograder.grading.gradebook.deadlines import FILE, Deadlines, UnclearExtension
-from autograder.grading.gradebook.identity import Directory, Record
+from autograder.grading.gradebook.deadlines import FILE, Deadlines, Status, UnclearExtension
+from autograder.grading.gradebook.identity import Directory, Observation, Participant, Record
 from autograder.grading.gradebook.student_lookup import StudentLookup
 
 
@@ -26,12 +29,13 @@ def matched_deadlines(course: Course, session: Session) -> Deadlines:
     """Read a course's deadlines, with each extension under its student's ID, or else among the unclear ones."""
     deadlines = verified_deadlines(course, session)
     extensions = {key: rule for key, rule in deadlines.rules.items() if key[1]}
-    if not extensions or deadlines.course is None:
+    granted = _moodle_extensions(session)
+    if not (extensions or deadlines.statuses or (granted and deadlines.rules)):
         return deadlines
     Record.metadata.create_all(session.connection())
-    directory = Directory(deadlines.course, session)
+    directory = Directory(course, session)
     lookup = StudentLookup(directory)
-    submitted = deadlines.course.folder("submitted")
+    submitted = course.folder("submitted")
     known = {*directory.students, *(folder.name for folder in submitted.glob("[!.]*"))}
     rules = {key: rule for key, rule in deadlines.rules.items() if not key[1]}
     unclear = []
@@ -47,7 +51,45 @@ def matched_deadlines(course: Course, session: Session) -> Deadlines:
         else:
             continue
         unclear.append(UnclearExtension(lab, rule, students, f"{FILE} has a row for {text}, but {problem}"))
-    return replace(deadlines, rules=rules, unclear=unclear)
+    for participant, until in granted.items():
+        lab, lab_rule = participant.lab, rules.get((participant.lab, ""))
+        if lab_rule is None:
+            continue
+        due = max(lab_rule.due, until.replace(tzinfo=lab_rule.local_zone).astimezone(UTC))
+        uploads = (each for each in directory.uploads if (each.lab, each.number) == (lab, participant.number))
+        anonymous = (owner for upload in uploads if upload.is_anonymous for owner in upload.owners)
+        for student in [participant.student] if participant.student else anonymous:
+            rules.setdefault((lab, student), replace(lab_rule, due=due, extension=due - lab_rule.due))
+    statuses: dict[tuple[str, str], Status] = {}
+    errors = dict(deadlines.errors)
+    for (lab, text), status in deadlines.statuses.items():
+        students = sorted(_students(text, directory, lookup, known))
+        if not students:
+            problem = "there is no such student. Correct the row, or import a class list that has the student."
+        elif len(students) > 1:
+            problem = f"that may be {' or '.join(students)}. Use the ID."
+        elif statuses.setdefault((lab, students[0]), status).name != status.name:
+            problem = f"{students[0]} has another status for {lab}. Remove one of the two."
+        else:
+            continue
+        # Unlike an unclear extension, this stops the lab, because any student's grade may be the withheld one.
+        errors[lab, text] = f"{FILE}, line {status.line}: {text} is {status.name}, but {problem}"
+    return replace(deadlines, rules=rules, unclear=unclear, statuses=statuses, errors=errors)
+
+
+def _moodle_extensions(session: Session) -> dict[Participant, datetime]:
+    """Return the extensions in each lab's newest worksheet."""
+    if not inspect(session.connection()).has_table(Observation.__tablename__):
+        return {}
+    ever_granted = select(Observation.number).where(Observation.extension.is_not(None))
+    query = select(Participant, Observation.extension).where(
+        Observation.lab == Participant.lab,
+        Observation.number == Participant.number,
+        Observation.work == "",
+        Observation.number.in_(ever_granted),
+    )
+    newest = dict(session.execute(query.order_by(Observation.saved)).all())
+    return {participant: until for participant, until in newest.items() if until}
 
 
 def _possibly_meant(text: str, directory: Directory, known: set[str]) -> list[str]:

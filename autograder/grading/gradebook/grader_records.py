@@ -3,8 +3,6 @@
 Both refer to nbgrader's rows by their random IDs, which survive regrading and the renaming of a student or a cell.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from random import SystemRandom

@@ -4,8 +4,6 @@ Formgrader does not record when an entry was made. The value that each entry had
 stored, as in a three-way merge, so that a correction can be made on any member's copy. Extra credit is not shared.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Mapping
@@ -17,6 +15,7 @@ from autograder.grading.course import Course
 from autograder.grading.gradebook.database import read_results
 from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import SharedEntry, open_directory
+from autograder.grading.gradebook.judgments import share_stored, shown_digests
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 
 EMPTY = "null"
@@ -32,17 +31,21 @@ def share_grades(course: Course, lab: str) -> list[str]:
         session, partners = directory.session, partners_in(directory, lab)
         results = read_results(session.connection(), lab) if partners else {}
         digests = {name: result.digest for name, result in results.items() if result.digest and name in partners}
+        # A new upload clears the digest, but the entries for the graded work must be shared before it is replaced.
+        works = shown_digests(session, lab) | digests if partners else {}
         entries: dict[tuple[tuple[str, ...], str, str, str], dict[str, Grade | Comment]] = defaultdict(dict)
         for submission in submissions_of(session, lab):
             student = submission.student_id
-            if student not in digests:
+            if student not in partners or not works.get(student):
                 continue
             for notebook in submission.notebooks:
                 prefix = f"{notebook.name}/" if len(submission.notebooks) > 1 else ""
                 for row in (*notebook.grades, *notebook.comments):
                     kind = "grades" if isinstance(row, Grade) else "comments"
-                    entries[partners[student], digests[student], kind, prefix + row.cell.name][student] = row
+                    entries[partners[student], works[student], kind, prefix + row.cell.name][student] = row
         for (_, _, kind, cell), rows in entries.items():
+            if kind == "grades":
+                share_stored(session, list(rows.values()))
             if len(rows) > 1 and not _merge(session, rows):
                 problems.append(
                     f"{lab}: {', '.join(rows)} are a group, but have different {kind} for {cell}. "

@@ -1,14 +1,12 @@
 """Determine which students worked together on a lab, whichever source that information came from."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 
-from autograder.grading.archive_names import MOODLE
 from autograder.grading.course import Course
 from autograder.grading.gradebook.identity import Directory, full_name, open_directory
-from autograder.grading.names import name_key
+from autograder.grading.parsing.archive_names import MOODLE
+from autograder.grading.parsing.names import name_key
 
 Partners = dict[str, tuple[str, ...]]  # For each member of a group, all of its members in sorted order.
 

@@ -8,8 +8,6 @@ submissions and grades accordingly. The result therefore does not depend on whet
 The tables are created next to nbgrader's on first use, so an older gradebook needs no conversion.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime
@@ -19,10 +17,10 @@ from nbgrader.api import Student
 from sqlalchemy import JSON, BigInteger, String, Text, select
 from sqlalchemy.orm import DeclarativeBase, Mapped, MappedAsDataclass, Session, mapped_column
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import database_errors, open_gradebook
-from autograder.grading.names import name_key, safe_id
+from autograder.grading.parsing.archive_names import ANONYMOUS, BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE
+from autograder.grading.parsing.names import name_key, safe_id
 
 
 class Record(MappedAsDataclass, DeclarativeBase, eq=False):
@@ -65,13 +63,19 @@ class GitHubAccount(Record, eq=False):
     student: Mapped[str] = mapped_column(String(128))
 
 
-class Upload(Record, eq=False):
+class PerSubmitter(Record, eq=False):
+    """A row about one of the submitters in a lab's archives."""
+
+    __abstract__ = True
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True, sort_order=-1)
+    system: Mapped[str] = mapped_column(String(32), primary_key=True, sort_order=-1)
+    number: Mapped[str] = mapped_column(String(32), primary_key=True, sort_order=-1)
+
+
+class Upload(PerSubmitter, eq=False):
     """The files of one student or group for one lab, as collected from an archive."""
 
     __tablename__ = "ds101_uploads"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    system: Mapped[str] = mapped_column(String(32), primary_key=True)
-    number: Mapped[str] = mapped_column(String(32), primary_key=True)
     name: Mapped[str] = mapped_column(Text)
     owners: Mapped[list[str]] = mapped_column(JSON, default_factory=list)  # The students it is assigned to.
     chosen_owners: Mapped[list[str] | None] = mapped_column("answer", JSON, default=None)  # Set by the instructor.
@@ -80,12 +84,22 @@ class Upload(Record, eq=False):
     entry: Mapped[str] = mapped_column(Text, default="")  # The alphabetically first of its archive paths.
     latest_fingerprint: Mapped[str] = mapped_column(Text, default="")  # A hash of the files in the last archive.
     fingerprint: Mapped[str] = mapped_column(Text, default="")  # A hash of the files that were extracted.
-    timestamp: Mapped[str] = mapped_column(Text, default="")  # The text that ds101 last wrote to timestamp.txt.
+    timestamp: Mapped[str] = mapped_column(Text, default="")  # What a release up to 2.0 wrote to timestamp.txt.
+
+    @property
+    def is_on_time(self) -> bool:
+        """True if Canvas, which gives no times, did not mark the upload late."""
+        return self.system in (CANVAS, ANONYMOUS) and self.attachment > 0 and not self.late
 
     @property
     def is_anonymous(self) -> bool:
         """True if the LMS hid the submitter's name."""
         return self.system == ANONYMOUS or self.name.rpartition("-")[2] == "Participant"
+
+    @property
+    def copy_key(self) -> tuple[str, str, str]:
+        """What the copies have in common that older versions of Moodle write for the members of a group."""
+        return self.lab, self.name.partition("-")[0], self.latest_fingerprint
 
     @property
     def label(self) -> str:
@@ -104,7 +118,7 @@ class Participant(Record, eq=False):
     number: Mapped[str] = mapped_column(String(32), primary_key=True)
     name: Mapped[str] = mapped_column(Text)
     student: Mapped[str] = mapped_column(Text)  # Empty if the row is anonymous or ambiguous.
-    submitted: Mapped[datetime | None]  # In the time zone of the instructor who downloaded the worksheet.
+    submitted: Mapped[datetime | None]  # Whether there is a submission. Its time comes from the observations.
     maximum: Mapped[str] = mapped_column(Text)
 
     def fits(self, upload: Upload) -> bool:
@@ -121,26 +135,24 @@ class Membership(Record, eq=False):
     group_name: Mapped[str] = mapped_column(Text)
 
 
-class Receipt(Record, eq=False):
+class Receipt(PerSubmitter, eq=False):
     """What a Blackboard, Brightspace or Gradescope archive states about an upload."""
 
     __tablename__ = "ds101_receipts"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    system: Mapped[str] = mapped_column(String(32), primary_key=True)
-    number: Mapped[str] = mapped_column(String(32), primary_key=True)
     submitters: Mapped[list[list[str]]] = mapped_column(JSON)  # The name, email address and ID of each.
-    submitted: Mapped[str] = mapped_column(Text)  # In ISO format, with an offset or a zone's abbreviation, or empty.
+    submitted: Mapped[str] = mapped_column(Text)  # The `Observation.time` that a release up to 2.0 recorded.
 
 
-class FirstTime(Record, eq=False):
-    """When the work in a Moodle upload was first submitted. A worksheet has only the time of the latest upload."""
+class Observation(PerSubmitter, eq=False):
+    """What one archive or Moodle worksheet showed about a submitter. Rows are only added."""
 
-    __tablename__ = "ds101_first_times"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    number: Mapped[str] = mapped_column(String(32), primary_key=True)
-    first: Mapped[datetime | None] = mapped_column(default=None)  # As in the worksheet, without a time zone.
-    replaced: Mapped[datetime | None] = mapped_column(default=None)  # The time of the student's previous work.
-    is_repeated: Mapped[bool] = mapped_column(default=False)  # Whether a second archive had the same work.
+    __tablename__ = "ds101_observations"
+    work: Mapped[str] = mapped_column(String(64), primary_key=True)  # As in a `TimeRecord`. A worksheet has none.
+    time: Mapped[str] = mapped_column(String(64), primary_key=True)  # In ISO format, and a zone's abbreviation, if any.
+    saved: Mapped[datetime] = mapped_column(primary_key=True)  # When the file was downloaded, in UTC.
+    read: Mapped[datetime]  # When a command first read the file, in UTC.
+    extension: Mapped[datetime | None] = mapped_column(default=None)  # As in the worksheet, without a time zone.
+    is_draft: Mapped[bool] = mapped_column(default=False)
 
 
 class CollectionTime(Record, eq=False):
@@ -154,13 +166,10 @@ class CollectionTime(Record, eq=False):
     time: Mapped[datetime]  # In UTC.
 
 
-class Discarded(Record, eq=False):
+class Discarded(PerSubmitter, eq=False):
     """An upload that the instructor has decided not to count. It is skipped until its files change."""
 
     __tablename__ = "ds101_discarded_uploads"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    system: Mapped[str] = mapped_column(String(32), primary_key=True)
-    number: Mapped[str] = mapped_column(String(32), primary_key=True)
     fingerprint: Mapped[str] = mapped_column(Text)
 
 
@@ -192,28 +201,31 @@ class SharedEntry(Record, eq=False):
     value: Mapped[str] = mapped_column(Text)
 
 
-class CanvasColumn(Record, eq=False):
+class _GradeColumn(Record, eq=False):
+    __abstract__ = True
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    title: Mapped[str] = mapped_column(Text)
+
+
+class CanvasColumn(_GradeColumn, eq=False):
     """The title of a lab's column in the Canvas gradebook, which includes the assignment ID."""
 
     __tablename__ = "ds101_canvas_columns"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    title: Mapped[str] = mapped_column(Text)
 
 
-class BlackboardColumn(Record, eq=False):
+class BlackboardColumn(_GradeColumn, eq=False):
     """The title of a lab's column in the Blackboard gradebook, which includes the column ID."""
 
     __tablename__ = "ds101_blackboard_columns"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    title: Mapped[str] = mapped_column(Text)
 
 
-class BrightspaceColumn(Record, eq=False):
+class BrightspaceColumn(_GradeColumn, eq=False):
     """The title of a lab's column in the Brightspace gradebook."""
 
     __tablename__ = "ds101_brightspace_columns"
-    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
-    title: Mapped[str] = mapped_column(Text)
+
+
+COLUMN_TABLES = {CANVAS: CanvasColumn, BLACKBOARD: BlackboardColumn, BRIGHTSPACE: BrightspaceColumn}
 
 
 class LmsMaximum(Record, eq=False):
@@ -248,18 +260,36 @@ class Directory:
         """Return the students on the class list, sorted by ID."""
         return [self.students[student_id] for student_id in sorted(self.students) if self.is_listed(student_id)]
 
+    def excused(self, lab: str) -> set[str]:
+        """Return the students whom the LMS excuses from a lab."""
+        return set(map(self.current_id, self.session.scalars(select(Excusal.student).where(Excusal.lab == lab))))
+
     def participants(self) -> dict[tuple[str, str], Participant]:
         """Return the rows of all grading worksheets by lab and participant number."""
         return {(row.lab, row.number): row for row in self.session.scalars(select(Participant))}
+
+    def login_and_sis_id(self, student_id: str) -> tuple[str, str]:
+        """Return these two identifiers from the class list. Either may be empty."""
+        listing = self.listings.get(student_id)
+        return (listing.login, listing.sis_id) if listing else ("", "")
+
+    def column_title(self, system: str, lab: str) -> str:
+        """Return the title of a lab's column in the gradebook of an LMS, or "" if none has been imported."""
+        column = self.session.get(COLUMN_TABLES[system], lab)
+        return column.title if column else ""
 
     def receipt(self, upload: Upload) -> Receipt | None:
         """Return what the archive stated about an upload, if anything."""
         return self.session.get(Receipt, (upload.lab, upload.system, upload.number))
 
-    def first_time(self, upload: Upload) -> FirstTime:
-        """Return the record of when a Moodle upload's work was first submitted, creating it if necessary."""
-        key = (upload.lab, upload.number)
-        return self.session.get(FirstTime, key) or self.session.merge(FirstTime(*key))
+    def observe(self, row: Observation) -> None:
+        """Add an observation, unless the same file has been read before."""
+        if self.session.get(Observation, (row.lab, row.system, row.number, row.work, row.time, row.saved)) is None:
+            self.session.add(row)
+
+    def upload_of(self, lab: str, student: str) -> Upload | None:
+        """Return the upload that a student's submission comes from, if any."""
+        return next((upload for upload in self.uploads if upload.lab == lab and student in upload.owners), None)
 
     def declared_groups(self, lab: str) -> dict[str, list[str]] | None:
         """Return the members of each group in the groups file that applies to a lab, or None if none applies."""

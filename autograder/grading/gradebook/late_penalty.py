@@ -5,22 +5,21 @@ The due date, the extension and the penalty are written to nbgrader's gradebook,
 penalties.
 """
 
-from __future__ import annotations
-
 import math
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta, tzinfo
-from typing import Any
+from typing import Any, NamedTuple
 
 from nbgrader.api import SubmittedNotebook
 from nbgrader.plugins import BasePlugin
+from nbgrader.utils import parse_utc
 from sqlalchemy.orm import object_session
 
 from autograder.grading.course import Course
-from autograder.grading.dates import parse_abbreviated_time, possible_times
 from autograder.grading.gradebook.deadlines import DeadlineRule
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.nbgrader_dates import show_dates
+from autograder.grading.parsing.dates import parse_abbreviated_time, possible_times
 
 DAY = timedelta(days=1)
 
@@ -44,8 +43,21 @@ def parse_timestamp(timestamp: str, zone: tzinfo | None = None) -> datetime | No
         if abbreviation and (zone is None or readings[0].tzname() != abbreviation):
             readings = possible_times(moment, abbreviation, zone) if zone and not moment.tzinfo else []
         return readings[0].astimezone(UTC).replace(tzinfo=None) if len(readings) == 1 else None
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
+
+
+def timestamp_for_nbgrader(text: str) -> str:
+    """Return the time to write next to a graded notebook, given the valid time of its submission.
+
+    A plain nbgrader grades again if the submission's time seems later. It misreads most time zones, so only the same
+    text is certain to give the same time.
+    """
+    try:
+        parse_utc(text)
+    except ValueError, OverflowError:  # nbgrader could not generate the feedback with this text.
+        return f"{parse_timestamp(text)} UTC"
+    return text
 
 
 def is_time(timestamp: str) -> bool:
@@ -63,19 +75,34 @@ def days_late(rule: DeadlineRule, moment: datetime | None) -> int:
     return max(0, math.ceil((late - rule.grace) / DAY)) if late > rule.grace else 0
 
 
-def percent_deducted(rule: DeadlineRule, moment: datetime | None) -> float:
-    """Return the penalty as a percentage of the raw score."""
-    return min(rule.max_percent, days_late(rule, moment) * rule.percent)
+class Charge(NamedTuple):
+    """What late work costs: a percentage of its raw score, and a number of free late days."""
+
+    percent: float = 0.0
+    days: int = 0
 
 
-def penalty(rule: DeadlineRule, moment: datetime | None, raw: float) -> float:
+def charge(rule: DeadlineRule, days: int, balance: int = 0) -> Charge:
+    """Return the cost of work that is some `days` late, for a student who has a `balance` of free late days."""
+    free = min(days, balance, rule.max_late_days)
+    without, with_free = (min(rule.max_percent, charged * rule.percent) for charged in (days, days - free))
+    return Charge(with_free, free if with_free < without else 0)
+
+
+def lateness(rule: DeadlineRule, moment: datetime | None) -> tuple[Charge, Charge]:
+    """Return a value that is equal for two times if they cost the same, whatever the student's balance."""
+    days = days_late(rule, moment)
+    return charge(rule, days), charge(rule, days, rule.max_late_days)
+
+
+def penalty(rule: DeadlineRule, moment: datetime | None, raw: float, balance: int = 0) -> float:
     """Return the number of points to deduct from a raw score.
 
     >>> rule = DeadlineRule(datetime(2026, 10, 12, tzinfo=UTC), percent=10, max_percent=50)
     >>> penalty(rule, datetime(2026, 10, 13, 1), 30)
     6.0
     """
-    return round(raw * percent_deducted(rule, moment) / 100, 2)
+    return round(raw * charge(rule, days_late(rule, moment), balance).percent / 100, 2)
 
 
 def raw_score(submitted: SubmittedNotebook) -> float:
@@ -86,12 +113,12 @@ def raw_score(submitted: SubmittedNotebook) -> float:
     )
 
 
-def set_penalty(submitted: SubmittedNotebook, rule: DeadlineRule | None) -> None:
+def set_penalty(submitted: SubmittedNotebook, rule: DeadlineRule | None, balance: int) -> None:
     """Store the due date, the extension and the penalty in nbgrader's columns."""
     submission = submitted.assignment
     if session := object_session(submission):
         show_dates(session, submission, rule)
-    points = penalty(rule, submission.timestamp, raw_score(submitted)) if rule else 0
+    points = penalty(rule, submission.timestamp, raw_score(submitted), balance) if rule else 0
     submitted.late_submission_penalty = points or None
 
 

@@ -5,8 +5,6 @@ that the instructor entered in formgrader or with nbgrader is never overwritten,
 the two agree. To recognize such a date, ds101 records the last value that it wrote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
@@ -41,7 +39,7 @@ def unused_dates(session: Session, deadlines: Deadlines, lab: str = "") -> Itera
     """Yield a warning about each due date and extension that was edited in the gradebook, for one lab or for all."""
     query = select(Assignment).where(Assignment.name == lab) if lab else select(Assignment).order_by(Assignment.name)
     for assignment in session.scalars(query).all():
-        if any(assignment.name == name for name, _ in deadlines.ambiguous):
+        if any(assignment.name == name for name, _ in deadlines.errors):
             continue
         name, rule = assignment.name, deadlines.rule(assignment.name, "")
         if deadlines.leaves_to_nbgrader(name, ""):

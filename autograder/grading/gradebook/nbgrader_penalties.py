@@ -4,8 +4,6 @@ As in nbgrader, such a penalty is computed when a submission is graded, and a la
 It is computed again when the due date or an extension moves.
 """
 
-from __future__ import annotations
-
 import logging
 
 from nbgrader.api import Gradebook, SubmittedNotebook

@@ -1,7 +1,5 @@
 """Update the gradebook when a notebook is added to a lab, renamed or removed, which nbgrader refuses after grading."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from glob import escape
@@ -15,19 +13,10 @@ from sqlalchemy.orm import Session
 from autograder.grading.assignments.edits import MIN_OVERLAP, name_of, word_similarity
 from autograder.grading.assignments.source import Source
 from autograder.grading.gradebook.cell_archive import archive_cell
-from autograder.grading.gradebook.database import (
-    ARCHIVE,
-    EDITIONS,
-    GRADES,
-    NOTES,
-    RELEASES,
-    STEPS,
-    SUBMISSIONS,
-    VERSIONS,
-)
+from autograder.grading.gradebook.database import ARCHIVE, QUESTION_TABLES, SHOWN_WORK, SUBMISSIONS
 from autograder.grading.gradebook.nbgrader_scores import ensure_rows
 
-RESULTS = (SUBMISSIONS, GRADES, VERSIONS, RELEASES, EDITIONS, NOTES, STEPS)
+RESULTS = (SUBMISSIONS, *QUESTION_TABLES, SHOWN_WORK)
 
 
 def update_notebooks(session: Session, source: Source) -> Iterator[str]:

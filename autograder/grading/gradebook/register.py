@@ -4,8 +4,6 @@ nbgrader refuses to add or remove a cell once a lab has submissions, so those ch
 keeps its grades. The manual grades of a removed cell are archived, and they return if the cell does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 
@@ -63,21 +61,15 @@ def register(source: Source, book: Gradebook) -> list[str]:
     return messages
 
 
-def has_other_points(source: Source, book: Gradebook) -> bool:
-    """Return whether the gradebook and the lab differ in their cells or points."""
+def outdated_points(source: Source, book: Gradebook) -> dict[str, float] | None:
+    """Return the points that the gradebook has for each graded cell, or None if it has the lab's cells and points."""
     with book.transaction() as session:
-        notebook = _notebook(session, source)
-        if notebook is None or any(row is not notebook for row in former_notebooks(notebook.assignment, source)):
-            return True
-        return _points(_describe(notebook)) != _points(_current_cells(source))
-
-
-def registered_points(source: Source, book: Gradebook) -> dict[str, float]:
-    """Return the points that the gradebook has for each of a notebook's graded cells."""
-    with book.transaction() as session:
-        notebook = _notebook(session, source)
-        cells = (*notebook.grade_cells, *notebook.task_cells) if notebook is not None else ()
-        return {cell.name: cell.max_score for cell in cells}
+        if (notebook := _notebook(session, source)) is None:
+            return {}
+        has_other_notebooks = any(row is not notebook for row in former_notebooks(notebook.assignment, source))
+        if has_other_notebooks or _points(_describe(notebook)) != _points(_current_cells(source)):
+            return {cell.name: cell.max_score for cell in (*notebook.grade_cells, *notebook.task_cells)}
+        return None
 
 
 def _manual_questions(source: Source, notebook: Any) -> list[Any]:

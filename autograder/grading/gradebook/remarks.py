@@ -3,8 +3,6 @@
 A remark decides nothing, so it is kept apart from the graders' entries, and is added wherever their comment is shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple

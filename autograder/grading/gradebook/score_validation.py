@@ -1,12 +1,9 @@
 """Validate the judge's scores before they are recorded: each question needs exactly one, within its range."""
 
-from __future__ import annotations
-
 import math
-from collections.abc import Iterable, Mapping
 from typing import Any
 
-from autograder.jobs import Question, QuestionGrade, Result, held_for_review, without_verdicts
+from autograder.jobs import Question, QuestionGrade, Result, without_verdicts
 
 
 def validate_score(question: Question, result: Result) -> QuestionGrade:
@@ -19,16 +16,6 @@ def validate_score(question: Question, result: Result) -> QuestionGrade:
             return matching[0]
         problem = f"{points} out of {question.points:g} points"
     return without_verdicts(question, None, f"The judge returned {problem}, so it needs manual review.")
-
-
-def apply_review_reasons(
-    grades: Iterable[QuestionGrade], review_reasons: Mapping[str, str]
-) -> tuple[QuestionGrade, ...]:
-    """Hold each grade that lost points for manual review if its cell is in `review_reasons`."""
-    return tuple(
-        held_for_review(grade, review_reasons[grade.grade_id]) if grade.grade_id in review_reasons else grade
-        for grade in grades
-    )
 
 
 def question_key(question: Question) -> list[Any]:

@@ -1,12 +1,10 @@
 """Look up listed students by the identifiers and names that instructors write in their files."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 
 from autograder.grading.gradebook.identity import Directory, full_name
-from autograder.grading.names import name_key
+from autograder.grading.parsing.names import name_key
 
 
 class StudentLookup:
@@ -16,8 +14,7 @@ class StudentLookup:
         self._directory = directory
         self._index: dict[tuple[str, str], set[str]] = defaultdict(set)
         for student in directory.listed():
-            listing = directory.listings.get(student.id)
-            login, sis_id = (listing.login, listing.sis_id) if listing else ("", "")
+            login, sis_id = directory.login_and_sis_id(student.id)
             keys = [("id", student.id), ("id", login), ("id", student.email), ("id", sis_id), ("login", login)]
             keys += [("email", student.email), ("lms", student.lms_user_id), ("name", name_key(full_name(student)))]
             for kind, value in keys:

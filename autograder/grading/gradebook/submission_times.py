@@ -4,8 +4,6 @@ A grade from before ds101 2.0 has no row in `FIRST_GRADED`. It keeps the time th
 is unknown or was taken to be UTC, until it is regraded or its `timestamp.txt` changes.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from nbgrader.api import SubmittedAssignment

@@ -10,7 +10,7 @@
 - folder_archives.py      reads archives that have one folder for each student
 - unpacking.py            extracts a submission from an archive
 - repository_names.py     parses the names of GitHub Classroom repositories
-- identical_work.py       keeps the earlier time when the same work is submitted again
+- identical_work.py       keeps the first of an archive's attempts that have the same work
 - resubmissions.py        decides whether a submission replaces an earlier one
 - student_index.py        looks up students by their identifiers
 - matching.py             matches uploads to students
@@ -21,9 +21,10 @@
 - roster.py               `ds101 students`
 - class_lists.py          parses class lists
 - list_changes.py         records who is missing from a newer class list, and who is excused
-- worksheets.py           applies Moodle grading worksheets
+- worksheets.py           works out which lab a Moodle grading worksheet is for
 - missing_work.py         `ds101 zero-missing`
 - export.py               `ds101 export`
+- export_changes.py       names the exported grades that free late days have changed
 - question_columns.py     the columns of `ds101 export --by-question`
 - nbgrader_export.py      `nbgrader export`
 - lms_tables.py           the grade files that Canvas, Moodle, Blackboard and Brightspace import

@@ -1,7 +1,5 @@
 """Open a zip file, a tar file or a folder as a zip file, so that one implementation reads all three."""
 
-from __future__ import annotations
-
 import io
 import os
 import re
@@ -9,23 +7,32 @@ import shutil
 import tarfile
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import IO, NamedTuple
 from zipfile import ZipFile, ZipInfo, is_zipfile
 
-from autograder.grading.archive_names import parse_entry
 from autograder.grading.course import CourseError
+from autograder.grading.gradebook.database import now
 from autograder.grading.lms.brightspace_names import parse_path
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.unpacking import entry_path, printable
-from autograder.grading.names import is_notebook
+from autograder.grading.parsing.archive_names import parse_entry
+from autograder.grading.parsing.names import is_notebook
 from autograder.grading.submissions.repository_files import TOOL_FOLDERS
 from autograder.grading.submissions.submission_files import ZIP_ERRORS
 
 MAX_FILES = 100_000
 MAX_BYTES = 4 << 30
+
+
+class Download(NamedTuple):
+    """When a file was saved, and when a command read it. Both are in UTC."""
+
+    saved: datetime
+    read: datetime
 
 
 class _File(NamedTuple):
@@ -60,6 +67,12 @@ def open_archive(path: Path, is_student: Callable[[str], bool], outcome: Outcome
                 f"{path} cannot be read as a zip file, a tar file or a folder ({error}). Download it again."
             ) from error
         yield archive
+
+
+def download_of(path: Path) -> Download:
+    """Date a file by its last change, and an extracted archive by that of any of its folders."""
+    seconds = max(each.stat().st_mtime for each in [path, *(folder for folder, _, _ in path.walk())])
+    return Download(min(datetime.fromtimestamp(seconds, UTC).replace(tzinfo=None), now()), now())
 
 
 def archive_title(path: Path) -> str:

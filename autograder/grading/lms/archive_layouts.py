@@ -4,14 +4,11 @@ The layout is decided for the archive as a whole. Students choose the names of t
 another system's must not change whom a file belongs to.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from collections import Counter, defaultdict
 from functools import partial
 from zipfile import ZipFile
 
-from autograder.grading.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS, FOLDER, GRADESCOPE, MOODLE, parse_entry
 from autograder.grading.gradebook.identity import Directory
 from autograder.grading.lms.blackboard_archives import parse_attempt, read_blackboard
 from autograder.grading.lms.brightspace_archives import brightspace_paths, read_brightspace
@@ -20,7 +17,16 @@ from autograder.grading.lms.gradescope_archives import find_metadata, read_grade
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import Entry, Files, Submission, entry_path, printable
-from autograder.grading.names import is_notebook, name_key
+from autograder.grading.parsing.archive_names import (
+    BLACKBOARD,
+    BRIGHTSPACE,
+    CANVAS,
+    FOLDER,
+    GRADESCOPE,
+    MOODLE,
+    parse_entry,
+)
+from autograder.grading.parsing.names import is_notebook, name_key
 
 CANVAS_OR_MOODLE = "Canvas or Moodle"
 

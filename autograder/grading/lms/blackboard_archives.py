@@ -5,8 +5,6 @@ prefix followed by ``_FILE``. USER is a username or the name of a group. Both AS
 underscores, so the receipts are needed to separate them.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection
@@ -15,10 +13,10 @@ from datetime import datetime
 from typing import NamedTuple
 from zipfile import ZipFile
 
-from autograder.grading.archive_names import BLACKBOARD, MAX_LENGTH, EntryName, short_number
-from autograder.grading.dates import parse_datetime, possible_times
-from autograder.grading.lms.unpacking import EARLIER_ATTEMPT, Entry, Files, Submission, printable
-from autograder.grading.names import is_lab_title, name_key
+from autograder.grading.lms.unpacking import Entry, Files, Submission, printable
+from autograder.grading.parsing.archive_names import BLACKBOARD, MAX_LENGTH, EntryName, short_number
+from autograder.grading.parsing.dates import plausible_time, possible_times
+from autograder.grading.parsing.names import is_lab_title, name_key
 from autograder.grading.submissions.submission_files import ZIP_ERRORS
 
 ATTEMPT = re.compile(r"(.+?_.+?)_attempt_([0-9]{4}(?:-[0-9]{2}){5})(?:\.txt|_(.+))", re.DOTALL)
@@ -112,7 +110,6 @@ def read_blackboard(archive: ZipFile, files: Files, lab: str) -> list[Submission
         times = sorted(by_time)
         *earlier, last = (read_attempt(prefix, time) for time in times)
         last.earlier = earlier
-        last.notes[:0] = [f"{EARLIER_ATTEMPT} of {time} was ignored" for time in times[:-1]]
         if last.entries:
             submissions.append(last)
         for path in (path for attempt in by_time.values() for path in attempt):
@@ -133,11 +130,8 @@ def _parse_time(text: str) -> tuple[datetime | None, str]:
     clock, _, zone = text.replace(" o'clock", "").rpartition(" ")
     if not re.fullmatch(r"[A-Z]{3,5}", zone):
         clock, zone = f"{clock} {zone}", ""
-    try:
-        moment = parse_datetime(clock.strip())
-    except (ValueError, OverflowError):
-        return None, ""
-    if not 1970 < moment.year < 9999:
+    moment = plausible_time(clock.strip())
+    if moment is None:
         return None, ""
     readings = possible_times(moment, zone)
     if len(readings) == 1:

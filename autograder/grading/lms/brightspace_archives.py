@@ -1,18 +1,16 @@
 """Read the archive that Brightspace offers on an assignment's list of submissions."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from autograder.grading.archive_names import BRIGHTSPACE, EntryName
 from autograder.grading.course import CourseError
-from autograder.grading.dates import infer_day_first
 from autograder.grading.lms.brightspace_names import AttemptFile, parse_path, parse_time, standard_time
 from autograder.grading.lms.placement import Outcome
-from autograder.grading.lms.unpacking import EARLIER_ATTEMPT, Entry, Files, Submission, printable
-from autograder.grading.names import is_notebook
+from autograder.grading.lms.unpacking import Entry, Files, Submission, printable
+from autograder.grading.parsing.archive_names import BRIGHTSPACE, EntryName
+from autograder.grading.parsing.dates import infer_day_first
+from autograder.grading.parsing.names import is_notebook
 
 Attempt = dict[str, AttemptFile]  # The files of one attempt, by their paths in the archive.
 
@@ -67,8 +65,7 @@ def _last_attempt(files: Files, attempts: Mapping[str, Attempt], moments: Mappin
     with_work = [time for time in times if any(_may_be_work(name.file) for name in attempts[time].values())]
     chosen = (with_work or times)[-1]
     position = times.index(chosen)
-    notes = [f"{EARLIER_ATTEMPT} of {moments[time]:%Y-%m-%d %H:%M} was ignored" for time in times[:position]]
-    notes += [
+    notes = [
         f"The later attempt of {moments[time]:%Y-%m-%d %H:%M} was ignored, because it has no notebook"
         for time in times[position + 1 :]
     ]

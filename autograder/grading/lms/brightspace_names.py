@@ -6,15 +6,13 @@ possibly with the username, or ``GROUP - NAME``. TIME is written in the locale o
 without the colon and without a time zone.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from datetime import datetime
 from typing import NamedTuple
 
-from autograder.grading.archive_names import MAX_LENGTH, parse_entry
-from autograder.grading.dates import MONTHS, parse_datetime
+from autograder.grading.parsing.archive_names import MAX_LENGTH, parse_entry
+from autograder.grading.parsing.dates import MONTHS, plausible_time
 
 SEPARATOR = " - "
 NUMBERS = re.compile(r"([0-9]{1,18})-[0-9]{1,18}")
@@ -94,11 +92,7 @@ def standard_time(text: str) -> str:
 
 def parse_time(text: str, day_first: bool | None = None) -> datetime | None:
     """Return the local time of an attempt, or None if it is invalid, ambiguous or in an unknown language."""
-    try:
-        moment = parse_datetime(standard_time(text), day_first)
-    except (ValueError, OverflowError):
-        return None
-    return moment if 1970 < moment.year < 9999 else None
+    return plausible_time(standard_time(text), day_first)
 
 
 def _time_position(fields: list[str]) -> int:

@@ -1,7 +1,5 @@
 """Parse a class list: the instructor's own table, a gradebook, a roster or a Moodle grading worksheet."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence
@@ -11,11 +9,17 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grading.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS
 from autograder.grading.course import CourseError
-from autograder.grading.dates import parse_datetime
-from autograder.grading.names import UNSAFE_IN_ID, display_name
-from autograder.grading.spreadsheet import Table, column_key, is_from_brightspace, read_table, reject_misspelled_columns
+from autograder.grading.parsing.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS
+from autograder.grading.parsing.dates import parse_datetime
+from autograder.grading.parsing.names import UNSAFE_IN_ID, display_name
+from autograder.grading.parsing.spreadsheet import (
+    Table,
+    column_key,
+    is_from_brightspace,
+    read_table,
+    reject_misspelled_columns,
+)
 
 OWN_COLUMNS = ("id", "last_name", "first_name", "email", "lms_user_id")
 COLUMNS = (
@@ -49,6 +53,8 @@ SUMMARY_LABEL = re.compile(
 )
 # The word after the points is the column's grading schema, such as Score, Letter or Percentage.
 BLACKBOARD_TITLE = re.compile(r"(.*) \[Total Pts: (?!0 Text\])([\d.,]+)(?: .*)?\] ?\|\d+", re.IGNORECASE)
+COLUMN_ID = re.compile(r"[(|](\d+)\)?\s*$")  # at the end of a title in Canvas or Blackboard
+EXTENSION = re.compile(r"Extension granted until:? (.*?)(?: - |$)")  # A status has several parts, joined by dashes.
 EXCUSED = ("ex", "excused", "exempt")
 
 
@@ -67,6 +73,8 @@ class Person:
     group: str = ""
     participant: str = ""
     submitted: datetime | None = None
+    extension: datetime | None = None
+    is_draft: bool = False
     maximum: str = ""
     github: str = ""
     identifier: str = ""  # What a GitHub Classroom roster calls the student: an ID, an email address or a name.
@@ -113,9 +121,7 @@ def read_class_list(path: Path) -> ClassList:
         table = read_table(path, COLUMNS, ALIASES)
     except OSError as error:
         raise CourseError(f"{path} cannot be read ({error.strerror}). Check the path.") from error
-    warnings = []
-    if table.guessed_encoding:
-        warnings.append(f"{path.name} is not UTF-8, so it was read as Windows-1252. Check names that have accents.")
+    warnings: list[str] = []
     is_canvas = {"id", "sis_login_id"} <= table.columns and "Section" in map(str.title, table.titles)
     is_worksheet = "identifier" in table.columns and "id" not in table.columns
     if is_worksheet and "github_username" in table.columns:
@@ -128,6 +134,7 @@ def read_class_list(path: Path) -> ClassList:
     is_from_lms = is_canvas or is_worksheet or is_blackboard or is_brightspace
     id_column = "" if is_from_lms else _id_column(path.name, table)
     sections, roles = _optional_column(table, "section", "sections"), _optional_column(table, "role")
+    statuses = _optional_column(table, "status")
     people: dict[Person, None] = {}
     for line, cells in table.rows:
         where = f"{path.name}, line {line}"
@@ -155,7 +162,7 @@ def read_class_list(path: Path) -> ClassList:
             github=_github_username(cells["github_username"], where, warnings), section=sections.get(line, ""),
         )  # fmt: skip
         if is_worksheet:
-            person = _with_worksheet_columns(person, cells, where)
+            person = _with_worksheet_columns(person, cells, statuses.get(line, ""), where)
         if ROUNDED_NUMBER.fullmatch(number := cells["org_defined_id"]):
             raise CourseError(f'{where}: a spreadsheet has rounded the ID to "{number}". Export the grades again.')
         _validate(person, where, needs_id=bool(id_column), is_canvas=is_canvas)
@@ -280,21 +287,28 @@ def _split_name(name: str) -> tuple[str, str]:
     return first_name.strip(), last_name.strip()
 
 
-def _with_worksheet_columns(person: Person, cells: Mapping[str, str], where: str) -> Person:
+def _with_worksheet_columns(person: Person, cells: Mapping[str, str], status: str, where: str) -> Person:
     identifier = re.fullmatch(r"Participant ?([0-9]{1,18})", cells["identifier"], re.IGNORECASE)
     if identifier is None:
         raise CourseError(f'{where}: the identifier must look like "Participant 802". Download the worksheet again.')
-    submitted, text = None, cells["last_modified_submission"]
-    if text not in ("", "-"):
-        try:
-            submitted = parse_datetime(text).replace(tzinfo=None)
-        except (ValueError, OverflowError):
-            raise CourseError(
-                f'{where}: the submission time "{text}" is invalid or ambiguous. Use the file as Moodle wrote it.'
-            ) from None
     if re.fullmatch(r"Participant ?[0-9]*", person.name):
         person = replace(person, first_name="", last_name="")
-    return replace(person, participant=identifier[1], submitted=submitted, maximum=cells["maximum_grade"])
+    extension = EXTENSION.search(status)
+    return replace(
+        person,
+        participant=identifier[1],
+        submitted=_moodle_time(cells["last_modified_submission"], f"{where}: the submission time"),
+        extension=_moodle_time(extension[1], f"{where}: the extension") if extension else None,
+        is_draft="Draft (not submitted)" in status,
+        maximum=cells["maximum_grade"],
+    )
+
+
+def _moodle_time(text: str, subject: str) -> datetime | None:
+    try:
+        return None if text in ("", "-") else parse_datetime(text).replace(tzinfo=None)
+    except ValueError, OverflowError:
+        raise CourseError(f'{subject} "{text}" is invalid or ambiguous. Use the file as Moodle wrote it.') from None
 
 
 def _validate(person: Person, where: str, *, needs_id: bool, is_canvas: bool) -> None:

@@ -1,32 +1,27 @@
 """`ds101 export`: write the grades as CSV, either in full or in a form that an LMS imports."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterable, Mapping
 
-from nbgrader.api import Assignment, SubmittedAssignment
+from nbgrader.api import Assignment
 from sqlalchemy import select
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import RecordedSubmission, open_gradebook
-from autograder.grading.gradebook.group_grades import share_grades
+from autograder.grading.gradebook.deadlines import EXCUSED, WITHHELD, Deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
-from autograder.grading.gradebook.late_penalty import raw_score
-from autograder.grading.gradebook.nbgrader_scores import refresh_penalties, submissions_of
-from autograder.grading.lms.list_changes import excused_students
+from autograder.grading.lms.export_changes import compare_with_last_export
 from autograder.grading.lms.lms_tables import FORMATS, Grades, LabGrade, Table, format_points, omitted_students
 from autograder.grading.lms.missing_work import current_zeros
-from autograder.grading.lms.placement import Outcome, folder_errors
+from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.question_columns import with_questions
 from autograder.grading.lms.scaling import scale_grades
-from autograder.grading.lms.worksheets import apply_submission_times
-from autograder.grading.spreadsheet import spreadsheet_cell
-from autograder.grading.submissions.finality import Finality, finality
-from autograder.grading.submissions.late_uploads import late_without_time
-from autograder.grading.submissions.older_checks import students_with_current_checks, students_with_older_checks
-from autograder.grading.submissions.submission_files import TIMESTAMP, invalid_folders
+from autograder.grading.parsing.spreadsheet import spreadsheet_cell
+from autograder.grading.submissions.finality import Standing, Term
+from autograder.grading.submissions.late_days import all_excused
+from autograder.grading.submissions.older_checks import OLDER, students_by_checks
+from autograder.grading.submissions.submission_files import invalid_folders
 from autograder.grading.submissions.versions import versions_of
 
 STUDENT_COLUMNS = ("student", "last_name", "first_name", "email", "lms_user_id")
@@ -52,8 +47,7 @@ def export(
             default, the file has every student, with raw grades, penalties and the reasons for manual review.
         outcome: Receives a message about each grade that is missing from a file for an LMS.
         by_question: Whether to add the points for each question. This cannot be combined with `system`.
-        scale: Whether to scale each lab to its maximum grade in the LMS. By default, a file for an LMS is scaled
-            wherever that maximum is known.
+        scale: Whether to scale each lab to its maximum grade in the LMS. By default, a file for an LMS is scaled.
         out_of: The maximum grade to scale every lab to.
 
     Raises:
@@ -66,58 +60,47 @@ def export(
     if by_question and (scale or out_of is not None):
         raise CourseError("The points for each question cannot be scaled. Use --by-question on its own.")
     outcome = Outcome() if outcome is None else outcome
-    grades, recorded = current_grades(course, [course.lab(name)] if name else course.labs(), outcome)
+    term = Term(course)
+    grades, recorded = current_grades(term, [course.lab(name)] if name else course.labs(), outcome)
+    compare_with_last_export(term, list(grades), outcome, for_lms=bool(system))
     with open_directory(course) as directory:
         grades = scale_grades(directory, grades, system, outcome, scale=scale, out_of=out_of)
-        grades = {lab: with_excusals(directory, lab, by_student) for lab, by_student in grades.items()}
         if system:
             # Blackboard's manual requires quotation marks around every value.
             return format_csv(*FORMATS[system](directory, grades, outcome), quote_all=system == "blackboard")
         table = _with_versions(_full_table(directory, grades, outcome), recorded)
-        table = _with_excused_columns(table, grades)
+        table = _with_policy_columns(table, grades, has_late_days=bool(course.late_days))
         if by_question:
             for lab in grades:
                 table = with_questions(table, directory, lab, recorded[lab])
     return format_csv(*table)
 
 
-def update_grades(course: Course, labs: list[str]) -> list[str]:
-    """Update the labs' submission times, group grades and late penalties, and return the problems that remain."""
-    problems = update_submission_times(course, labs)
-    for lab in labs:
-        problems += share_grades(course, lab)
-    with open_gradebook(course) as book:
-        for lab in labs:
-            refresh_penalties(book, lab)
-    return problems
-
-
-def update_submission_times(course: Course, labs: list[str]) -> list[str]:
-    """Read the LMS's times again, because a deadline's time zone may have changed, and return the problems."""
-    with open_directory(course) as directory, folder_errors():
-        return apply_submission_times(directory, labs)
-
-
 def current_grades(
-    course: Course, wanted: list[str], outcome: Outcome
+    term: Term, wanted: list[str], outcome: Outcome
 ) -> tuple[Grades, dict[str, dict[str, RecordedSubmission]]]:
-    """Update the labs' group grades and penalties, and return their grades and recorded results by lab and student.
+    """Return the labs' grades and recorded results by lab and student.
 
     Raises:
         CourseError: None of the labs has been graded.
     """
-    for problem in update_grades(course, wanted):
-        outcome.problem(problem)
+    course = term.course
     with open_gradebook(course) as book:
         recorded = {lab: book.graded(lab) for lab in wanted}
-    states = {lab: finality(course, lab) for lab in wanted}
+    standings = {lab: term.grades(lab, outcome.problem) for lab in wanted}
+    deadlines = {lab: term.deadlines(lab) for lab in wanted}
     with open_directory(course) as directory:
         known = set(directory.session.scalars(select(Assignment.name)))
-        grades = {lab: _lab_grades(directory, lab, states[lab]) for lab in wanted if lab in known}
+        grades = {
+            lab: {student: _formatted(standing) for student, standing in standings[lab].items()}
+            for lab in wanted
+            if lab in known
+        }
         if not grades:
             raise CourseError("There are no grades yet. Run `ds101 grade LAB` first.")
         for lab in grades:
-            grades[lab] |= _zeros(directory, lab, outcome)
+            zeros = _zeros(directory, deadlines[lab], lab, outcome)
+            grades[lab] = _with_statuses(directory, deadlines[lab], lab, grades[lab] | zeros)
             for folder in invalid_folders(course.folder("submitted"), lab):
                 outcome.problem(
                     f"Left out: {folder!r}, which is not a valid student ID. Rename the folder and grade it."
@@ -125,50 +108,30 @@ def current_grades(
     return grades, recorded
 
 
-def missing_time_warnings(course: Course, lab: str = "") -> list[str]:
-    """Return a warning about late submissions whose penalty cannot be computed, for one lab or for all labs."""
-    with open_directory(course) as directory:
-        labs = [lab] if lab else sorted({upload.lab for upload in directory.uploads})
-        return [
-            f"Warning: the late penalty is missing in {name} for {', '.join(students)}, because Canvas does not say "
-            f"how late a submission is. Write the time, such as 2026-10-13 10:00 UTC, to "
-            f"{course.folder('submitted').name}/STUDENT/{name}/{TIMESTAMP}, and run `ds101 grade {short_name(name)}`."
-            for name in labs
-            if (students := late_without_time(directory, name))
-        ]
-
-
-def _lab_grades(directory: Directory, lab: str, states: Mapping[str, Finality]) -> dict[str, LabGrade]:
-    """Return the grade of every student who has a submission, graded or not."""
-    points = {submission.student_id: _points(submission) for submission in submissions_of(directory.session, lab)}
-    return {
-        student: points.get(student, LabGrade())._replace(held=not state.is_final, reason=state.reason)
-        for student, state in states.items()
-    }
-
-
-def _zeros(directory: Directory, lab: str, outcome: Outcome) -> dict[str, LabGrade]:
+def _zeros(directory: Directory, deadlines: Deadlines, lab: str, outcome: Outcome) -> dict[str, LabGrade]:
     """Return the zeros that the instructor gave for work that is still missing."""
     maximum = directory.session.scalar(select(Assignment.max_score).where(Assignment.name == lab))
     zero = LabGrade(raw="0", penalty="0", final="0", maximum=format_points(float(maximum or 0.0)))
-    return dict.fromkeys(current_zeros(directory, lab, outcome), zero)
+    return dict.fromkeys(current_zeros(directory, deadlines, lab, outcome), zero)
 
 
-def _points(submission: SubmittedAssignment) -> LabGrade:
-    raw = sum(raw_score(notebook) for notebook in submission.notebooks)
-    penalty = sum(notebook.late_submission_penalty or 0.0 for notebook in submission.notebooks)
-    return LabGrade(
-        raw=format_points(raw),
-        penalty=format_points(penalty),
-        final=format_points(max(0.0, raw - penalty)),
-        maximum=format_points(float(submission.max_score or 0.0)),
-    )
+def _formatted(standing: Standing) -> LabGrade:
+    points = (standing.raw or 0.0, standing.penalty, standing.final, standing.maximum)
+    raw, penalty, final, maximum = (format_points(each) if standing.raw is not None else "" for each in points)
+    used = standing.late_days.used if standing.late_days else None
+    days = "" if used is None else str(used)
+    return LabGrade(raw, penalty, final, maximum, held=not standing.is_final, reason=standing.reason, late_days=days)
 
 
-def with_excusals(directory: Directory, lab: str, grades: Mapping[str, LabGrade]) -> dict[str, LabGrade]:
-    """Return a lab's grades with an entry marked `excused` for each student whom the LMS excuses."""
-    excused = excused_students(directory, lab)
-    return {**grades, **{student: grades.get(student, LabGrade())._replace(excused=True) for student in excused}}
+def _with_statuses(
+    directory: Directory, deadlines: Deadlines, lab: str, grades: Mapping[str, LabGrade]
+) -> dict[str, LabGrade]:
+    """Return a lab's grades, with a marked entry for each student who is excused or withheld."""
+    excused, withheld = all_excused(directory, deadlines, lab), deadlines.students_with(WITHHELD, lab)
+    return {
+        student: grades.get(student, LabGrade())._replace(excused=student in excused, withheld=student in withheld)
+        for student in sorted({*grades, *excused, *withheld})
+    }
 
 
 def _full_table(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
@@ -190,13 +153,17 @@ def _full_table(directory: Directory, grades: Grades, outcome: Outcome) -> Table
     return header + [f"{short_name(lab)}_open" for lab in with_reasons], rows
 
 
-def _with_excused_columns(table: Table, grades: Grades) -> Table:
-    """Append a column for each lab from which a student is excused."""
+def _with_policy_columns(table: Table, grades: Grades, *, has_late_days: bool) -> Table:
+    """Append each lab's free late days, and a column for each status that one of its students has."""
     header, rows = table
     for lab, by_student in grades.items():
-        if excused := {student for student, grade in by_student.items() if grade.excused}:
-            header = [*header, f"{short_name(lab)}_excused"]
-            rows = [[*row, "yes" if row[0] in excused else "no"] for row in rows]
+        if has_late_days:
+            header = [*header, f"{short_name(lab)}_late_days"]
+            rows = [[*row, by_student.get(row[0], LabGrade()).late_days] for row in rows]
+        for status in (EXCUSED, WITHHELD):
+            if students := {student for student, grade in by_student.items() if getattr(grade, status)}:
+                header = [*header, f"{short_name(lab)}_{status}"]
+                rows = [[*row, "yes" if row[0] in students else "no"] for row in rows]
     return header, rows
 
 
@@ -208,8 +175,9 @@ def _with_versions(table: Table, recorded: Mapping[str, Mapping[str, RecordedSub
         if len(set().union(*versions.values())) > 1:
             header = [*header, f"{short_name(lab)}_checks_version"]
             rows = [[*row, " ".join(map(str, versions.get(row[0], ())))] for row in rows]
-        older = dict.fromkeys(students_with_older_checks(lab, graded), "yes")
-        current = dict.fromkeys(students_with_current_checks(lab, graded), "no")
+        by_checks = students_by_checks(lab, graded)
+        older = dict.fromkeys(by_checks.pop(OLDER, ()), "yes")
+        current = {student: "no" for students in by_checks.values() for student in students}
         if older and current:
             header = [*header, f"{short_name(lab)}_older_checks"]
             rows = [[*row, older.get(row[0]) or current.get(row[0], "")] for row in rows]

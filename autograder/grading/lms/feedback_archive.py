@@ -1,7 +1,5 @@
 """`ds101 feedback --format`: pack the feedback pages into a zip file that Moodle or Canvas distributes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Mapping, Sequence
 from pathlib import Path
@@ -11,18 +9,18 @@ from nbgrader.api import SubmittedAssignment
 from rich.console import Console
 
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.folders import replacing
+from autograder.grading.files.folders import replacing
 from autograder.grading.gradebook.database import RecordedSubmission
 from autograder.grading.gradebook.identity import open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.export import current_grades
 from autograder.grading.lms.feedback_names import RECIPIENTS, Recipients, name_pages
 from autograder.grading.lms.lms_tables import LabGrade
-from autograder.grading.lms.missing_work import current_zeros
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.locking import lock_course
-from autograder.grading.reports.feedback import write_pages
-from autograder.grading.submissions.finality import NOT_REVIEWED, UNGRADED
+from autograder.grading.reports.feedback import select_students, write_pages
+from autograder.grading.reports.feedback_status import without_balance
+from autograder.grading.submissions.finality import NOT_REVIEWED, UNGRADED, Term
 from ds101.text import plural
 
 INSTRUCTIONS = {
@@ -68,20 +66,23 @@ def write_archive(
     if path.suffix.casefold() != ".zip":
         raise CourseError(f"The archive cannot be called {path}. Choose a name that ends in .zip with --output.")
     with lock_course(course):  # Otherwise, `collect` could move a submission between generating and naming its page.
-        by_lab, recorded = current_grades(course, [lab], outcome)
-        with open_directory(course) as directory:
-            without_work = current_zeros(directory, lab, Outcome())
-        grades = {student: grade for student, grade in by_lab[lab].items() if student not in without_work}
-        wanted = _select(grades, students, lab)
-        pages = write_pages(course, lab, out)
+        term = Term(course)
+        by_lab, recorded = current_grades(term, [lab], outcome)
+        grades = {student: grade for student, grade in by_lab[lab].items() if student in term.grades(lab)}
+        wanted = select_students(grades, students, lab)
+        pages = write_pages(term, lab, out)
         withheld = _withheld(grades, pages)
         with open_directory(course) as directory:
             recipients = RECIPIENTS[system](directory, lab, sorted(grades))
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
         files, left_out = _deliverable(recipients, wanted, withheld, results, system)
-        entries = [entry for file, members in files.items() for entry in name_pages(file, pages[members[0]]).items()]
+        entries = {
+            name: (page, len(members) > 1)
+            for file, members in files.items()
+            for name, page in name_pages(file, pages[members[0]]).items()
+        }
         if entries:
-            _write_zip(path, dict(entries))
+            _write_zip(path, entries)
     for reason, names in left_out.items():
         outcome.problem(f"Left out of the archive: {', '.join(sorted(names))}. {reason}")
     if not files:
@@ -94,21 +95,16 @@ def write_archive(
     return outcome
 
 
-def _select(grades: Mapping[str, LabGrade], students: Sequence[str], lab: str) -> set[str]:
-    selected = set()
-    for student in students:
-        similar = [student] if student in grades else [name for name in grades if name.casefold() == student.casefold()]
-        if len(similar) != 1:
-            raise CourseError(f"There is no submission for {lab} from {student!r}. Use an ID from submitted/.")
-        selected.add(similar[0])
-    return selected or set(grades)
-
-
 def _withheld(grades: Mapping[str, LabGrade], pages: Container[str]) -> dict[str, str]:
     """Return the reason why a page must not be returned yet, by student."""
     reasons = {}
     for student, grade in grades.items():
-        if grade.held:
+        if grade.withheld:
+            reasons[student] = (
+                f"The grade of {student} is withheld until you clear the status in deadlines.csv. "
+                "If a group shares the page, send the other members their own pages from feedback/."
+            )
+        elif grade.held:
             reasons[student] = f"The grade is not final. {grade.reason or NOT_REVIEWED}"
         elif student not in pages:
             reasons[student] = "The page could not be generated. The table above says why."
@@ -149,7 +145,8 @@ def _deliverable(
     return files, left_out
 
 
-def _write_zip(path: Path, pages: Mapping[str, Path]) -> None:
+def _write_zip(path: Path, pages: Mapping[str, tuple[Path, bool]]) -> None:
+    """Write the pages by name. Each comes with whether a group shares it."""
     with replacing(path) as temporary, ZipFile(temporary, "w", ZIP_DEFLATED) as archive:
-        for name, page in sorted(pages.items()):
-            archive.write(page, name)
+        for name, (page, is_shared) in sorted(pages.items()):
+            archive.writestr(name, without_balance(page.read_bytes()) if is_shared else page.read_bytes())

@@ -12,8 +12,6 @@ assignment, it gives the file to every member.
 Both ignore the student's name, which is reduced to ASCII letters so that it cannot be mistaken for any other part.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter, defaultdict
@@ -23,10 +21,10 @@ from pathlib import Path
 
 from sqlalchemy import select
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
 from autograder.grading.course import short_name
 from autograder.grading.gradebook.identity import Directory, Membership, Upload, numeric_lms_id
-from autograder.grading.names import name_key
+from autograder.grading.parsing.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
+from autograder.grading.parsing.names import name_key
 
 MAX_NAME_LENGTH = 60
 
@@ -122,9 +120,7 @@ class _Participants:
         self.names = {row.id: _spellings(row.first_name or "", row.last_name or "") for row in directory.listed()}
         memberships = directory.session.scalars(select(Membership).where(Membership.lab == lab))
         self.groups = {row.student: name_key(row.group_name) for row in memberships}
-        self.copies = Counter(
-            _copy_key(upload) for upload in directory.uploads if (upload.lab, upload.system) == (lab, MOODLE)
-        )
+        self.copies = Counter(upload.copy_key for upload in directory.uploads if upload.system == MOODLE)
 
     def is_by_group(self) -> bool:
         """Return whether the archive was numbered by group: it names a known group, or mostly names no student."""
@@ -165,16 +161,12 @@ class _Participants:
         if upload.number == "0" or not upload.number.isdigit():  # Moodle's default group has no number.
             return False
         # Without copies for the other members, "Team-Ida Vogl" may be the name of a group.
-        names = _member_names(upload) if self.copies[_copy_key(upload)] > 1 else {name_key(upload.name)}
+        names = _member_names(upload) if self.copies[upload.copy_key] > 1 else {name_key(upload.name)}
         if len(upload.owners) == 1 and name_key("Participant") in names:
             return True
         # An upload that is not matched yet, for example because of a namesake, can still go back to its own number.
         candidates = [self.names[student]] if student in self.names else self.names.values()
         return any((names & spellings) - {""} for spellings in candidates)
-
-
-def _copy_key(upload: Upload) -> tuple[str, str]:
-    return upload.name.partition("-")[0], upload.latest_fingerprint
 
 
 def _member_names(upload: Upload) -> set[str]:

@@ -1,15 +1,13 @@
 """Read an archive that has one folder or zip file for each student or group, possibly inside wrapper folders."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
-from autograder.grading.archive_names import FOLDER, EntryName, short_number
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.repository_names import is_generic, named_labs
 from autograder.grading.lms.unpacking import Entry, Files, Submission, printable
-from autograder.grading.names import is_lab_title, is_notebook
+from autograder.grading.parsing.archive_names import FOLDER, EntryName, short_number
+from autograder.grading.parsing.names import is_lab_title, is_notebook
 from autograder.grading.submissions.repository_files import bundle_roots, lab_files
 from ds101.text import plural
 

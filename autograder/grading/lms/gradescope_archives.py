@@ -4,8 +4,6 @@ It has a folder ``submission_NUMBER`` for each active submission. ``submission_m
 folder to its ``:submitters`` and to the time ``:created_at``.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from datetime import UTC, datetime
@@ -14,11 +12,11 @@ from zipfile import ZipFile, ZipInfo
 
 import yaml
 
-from autograder.grading.archive_names import GRADESCOPE, EntryName, short_number
 from autograder.grading.course import CourseError
-from autograder.grading.dates import parse_datetime
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.unpacking import Entry, Files, Submission, printable
+from autograder.grading.parsing.archive_names import GRADESCOPE, EntryName, short_number
+from autograder.grading.parsing.dates import plausible_time
 from autograder.grading.submissions.submission_files import ZIP_ERRORS
 
 METADATA = "submission_metadata.yml"
@@ -100,10 +98,5 @@ def _submitters(record: Any) -> list[list[str]]:
 
 def _parse_time(value: object) -> datetime | None:
     """Parse a YAML time such as "2026-10-12 21:58:01.861687000 Z". Without an offset, it is in UTC."""
-    if not isinstance(value, str):
-        return None
-    try:
-        moment = parse_datetime(re.sub(r"(?<=:\d\d)\.\d+", "", value))
-    except (ValueError, OverflowError):
-        return None
-    return moment.replace(tzinfo=moment.tzinfo or UTC) if 1970 < moment.year < 9999 else None
+    moment = plausible_time(re.sub(r"(?<=:\d\d)\.\d+", "", value)) if isinstance(value, str) else None
+    return moment and moment.replace(tzinfo=moment.tzinfo or UTC)

@@ -1,19 +1,18 @@
 """`ds101 groups`: record which students work together, for one lab or for the course."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from pathlib import Path
 
 from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, GroupList, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import printable
 from autograder.grading.locking import lock_course
-from autograder.grading.spreadsheet import Table, read_table
+from autograder.grading.parsing.spreadsheet import Table, read_table
 from ds101.text import plural
 
 MEMBER_COLUMNS = ("member", *(f"member_{number}" for number in range(1, 13)))
@@ -43,6 +42,8 @@ def import_groups(course: Course, path: Path | None, lab: str = "", ask: Ask | N
     Raises:
         CourseError: The file is invalid, or has an unknown student or a student in two groups. Nothing is changed.
     """
+    if lab:
+        share_grades(course, lab)  # The last correction may be only on the copy of a member who leaves.
     with lock_course(course), open_directory(course) as directory, folder_errors():
         groups = read_groups(path, directory) if path else {}
         members = {member for group in groups.values() for member in group}

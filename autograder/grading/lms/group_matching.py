@@ -1,13 +1,12 @@
 """Extend each upload to the submitter's group, as listed by `ds101 groups`."""
 
-from __future__ import annotations
-
 import shlex
 from typing import NamedTuple
 
 from autograder.grading.course import short_name
 from autograder.grading.gradebook.identity import Directory, GroupCopy, Upload
 from autograder.grading.submissions.moving import submitted_entries
+from autograder.grading.submissions.submission_files import read_submission
 
 
 class Match(NamedTuple):
@@ -33,7 +32,9 @@ def extend_to_groups(directory: Directory, lab: str, matches: dict[Upload, Match
         ):
             continue
         others = [member for member in members if member not in owners]
-        by_hand = [member for member in others if member not in holders and _has_own_files(directory, lab, member)]
+        by_hand = [
+            member for member in others if member not in holders and _has_own_files(directory, uploads[0], member)
+        ]
         labels, problem = " and ".join(upload.label for upload in uploads), ""
         if outsiders := sorted(owners - set(members)):
             problem = (
@@ -57,6 +58,19 @@ def extend_to_groups(directory: Directory, lab: str, matches: dict[Upload, Match
             matches[uploads[0]] = match._replace(owners=(*match.owners, *others))
 
 
-def _has_own_files(directory: Directory, lab: str, student: str) -> bool:
-    is_copy = directory.session.get(GroupCopy, (lab, student)) is not None
-    return not is_copy and bool(submitted_entries(directory.course, student, lab))
+def is_unrecorded_copy(directory: Directory, lab: str, holder: str, target: str) -> bool:
+    """Return whether a student who owns no upload has the holder's files and time, as after an interrupted move."""
+    if any(upload.lab == lab and target in upload.owners for upload in directory.uploads):
+        return False
+    course = directory.course
+    original, copy = (
+        read_submission(course.folder("submitted"), name, lab, [], course.labs()) for name in (holder, target)
+    )
+    return (original.notebooks, original.files, original.timestamp) == (copy.notebooks, copy.files, copy.timestamp)
+
+
+def _has_own_files(directory: Directory, upload: Upload, student: str) -> bool:
+    lab = upload.lab
+    if directory.session.get(GroupCopy, (lab, student)) or not submitted_entries(directory.course, student, lab):
+        return False
+    return not any(is_unrecorded_copy(directory, lab, owner, student) for owner in upload.owners)

@@ -5,8 +5,6 @@ of an earlier list, or of one of its sections, if it has at least half of those 
 missing student is never deleted, and is left out only of exports in which their row would be empty.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 
@@ -71,7 +69,7 @@ def record_excusals(
 
     Students who are not in the file stay excused, because they may be in another section.
     """
-    before = excused_students(directory, lab)
+    before = directory.excused(lab)
     present = set(student_ids.values())
     excused = {student_id for person, student_id in student_ids.items() if person.line in column.excused_lines}
     for row in directory.session.scalars(select(Excusal).where(Excusal.lab == lab)).all():
@@ -82,12 +80,6 @@ def record_excusals(
     return [f"{change} from {lab}: {', '.join(sorted(students))}." for change, students in changes.items() if students]
 
 
-def excused_students(directory: Directory, lab: str) -> set[str]:
-    """Return the students who are excused from a lab."""
-    stored = directory.session.scalars(select(Excusal.student).where(Excusal.lab == lab))
-    return {directory.current_id(student_id) for student_id in stored}
-
-
 def _compare(entries: Mapping[str, ListEntry], present: set[str]) -> tuple[set[str], set[str]]:
     """Return the students of the lists and sections that a file replaces, and of those that it may replace."""
     lists: dict[tuple[int, str | None], set[str]] = defaultdict(set)
@@ -96,9 +88,8 @@ def _compare(entries: Mapping[str, ListEntry], present: set[str]) -> tuple[set[s
         lists[entry.list_number, entry.section].add(student_id)
     replaced, uncertain = set[str](), set[str]()
     for members in lists.values():
-        is_addition = 10 * len(members) < len(
-            present
-        )  # Such a short list is more likely late additions than a section.
+        # Such a short list is more likely late additions than a section.
+        is_addition = 10 * len(members) < len(present)
         if 2 * len(members & present) >= len(members):
             replaced |= members
         elif members & present or is_addition:

@@ -4,31 +4,24 @@ A table has only rows that the LMS can identify, and no empty grade, which would
 the grade from an imported gradebook would not be safe either, because it may have changed in the LMS since.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Container, Mapping
 from typing import NamedTuple
 
-from autograder.grading.archive_names import ANONYMOUS, MOODLE
 from autograder.grading.course import CourseError, short_name
-from autograder.grading.gradebook.identity import (
-    BlackboardColumn,
-    BrightspaceColumn,
-    CanvasColumn,
-    Directory,
-    full_name,
-)
+from autograder.grading.gradebook.identity import Directory, full_name
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.placement import Outcome
-from autograder.grading.names import name_key
-from autograder.grading.spreadsheet import spreadsheet_cell
+from autograder.grading.parsing.archive_names import ANONYMOUS, BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE
+from autograder.grading.parsing.names import name_key
+from autograder.grading.parsing.spreadsheet import spreadsheet_cell
+from autograder.grading.submissions.finality import NOT_REVIEWED
+from autograder.grading.submissions.time_holds import for_any_student
 
 WORKSHEET_ADVICE = (
     'When you upload the worksheet, select "Allow updating records that have been modified more recently in Moodle '
     'than in the spreadsheet". Otherwise, Moodle skips every student who already has a grade or a feedback file.'
 )
-NOT_REVIEWED = "Manual grading is not finished. Use `ds101 answers` to finish it."
 
 
 class LabGrade(NamedTuple):
@@ -41,15 +34,17 @@ class LabGrade(NamedTuple):
     held: bool = False
     reason: str = ""
     excused: bool = False
+    withheld: bool = False
+    late_days: str = ""
 
     @property
     def published(self) -> str:
-        """The grade for the LMS, which is empty while the submission is held for review."""
-        return "" if self.held else self.final
+        """The grade for the LMS, which is empty while the submission is held for review or withheld."""
+        return "" if self.held or self.withheld else self.final
 
     @property
     def is_submitted(self) -> bool:
-        """False for a student who is excused and has no submission."""
+        """False for a student who has a status, but no submission."""
         return bool(self.held or self.final)
 
 
@@ -71,18 +66,18 @@ def for_canvas(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     for student_id, student in sorted(directory.students.items()):
         if student_id in omitted:
             continue
-        listing = directory.listings.get(student_id)
+        login, sis_id = directory.login_and_sis_id(student_id)
         # A course that has never seen a Canvas ID, for example on JupyterHub, uses logins as student IDs.
         if student_id in canvas_ids or not (canvas_ids or student_id in unmatched):
             name = ", ".join(filter(None, (student.last_name, student.first_name))) or student_id
-            login = (listing and listing.login) or ("" if student_id in unmatched else student_id)
-            identities[student_id] = [name, canvas_ids.get(student_id, ""), listing.sis_id if listing else "", login]
+            login = login or ("" if student_id in unmatched else student_id)
+            identities[student_id] = [name, canvas_ids.get(student_id, ""), sis_id, login]
     rows = [[*identity, "", *cells[student_id]] for student_id, identity in identities.items() if student_id in cells]
     if rows and not canvas_ids:
         outcome.append("No Canvas IDs are known, so the student IDs must be Canvas logins. Check the import preview.")
     _report(directory, grades, identities, "has no Canvas ID of their own. Import the Canvas gradebook", outcome)
-    columns = [directory.session.get(CanvasColumn, lab) or CanvasColumn(lab, lab) for lab in labs]
-    return ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *(column.title for column in columns)], rows
+    titles = [directory.column_title(CANVAS, lab) or lab for lab in labs]
+    return ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *titles], rows
 
 
 def for_moodle(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
@@ -149,15 +144,13 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
 def for_blackboard(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     """Build a table for Blackboard, which finds a student by username, and a column by the ID in its title."""
     labs, cells = _final_cells(grades, outcome)
-    titles = []
-    for lab in labs:
-        column = directory.session.get(BlackboardColumn, lab)
-        if column is None:  # Without the ID, Blackboard would add a text column that is worth no points.
+    titles = [directory.column_title(BLACKBOARD, lab) for lab in labs]
+    for lab, title in zip(labs, titles, strict=True):
+        if not title:  # Without the ID, Blackboard would add a text column that is worth no points.
             raise CourseError(
                 f"Blackboard needs the ID of the column for {lab}. Name the assignment {lab} in Blackboard, download "
                 "the gradebook, and import it with `ds101 students`."
             )
-        titles.append(column.title)
     omitted = omitted_students(directory, grades, outcome)
     listings = [row for row in directory.listings.values() if not row.successor and row.student not in omitted]
     usernames = _unique({row.student: row.login for row in listings})
@@ -188,8 +181,7 @@ def for_brightspace(directory: Directory, grades: Grades, outcome: Outcome) -> T
         for student_id in sorted(placed.keys() & cells.keys())
     ]
     _report(directory, grades, placed, "has no username of their own. Import the Brightspace gradebook", outcome)
-    known = {lab: directory.session.get(BrightspaceColumn, lab) for lab in labs}
-    titles = [column.title if column else f"{lab} Points Grade" for lab, column in known.items()]
+    titles = [directory.column_title(BRIGHTSPACE, lab) or f"{lab} Points Grade" for lab in labs]
     return [*keys, *titles, "End-of-Line Indicator"], rows
 
 
@@ -237,15 +229,23 @@ def _final_cells(grades: Grades, outcome: Outcome, excused: str = "") -> tuple[l
     cells = {}
     for student_id in set[str]().union(*grades.values()):
         results = [grades[lab].get(student_id, LabGrade()) for lab in labs]
-        row = [excused if grade.excused else grade.published for grade in results]
+        row = [excused if grade.excused and not grade.withheld else grade.published for grade in results]
         if all(row):
             cells[student_id] = row
-    for lab in labs:
+    for lab, by_student in grades.items():
+        written = cells if lab in labs else {}
+        if names := sorted(name for name, grade in by_student.items() if grade.excused and name not in written):
+            outcome.append(f"Excused from {lab}, but not in this file: {', '.join(names)}. Excuse them in the LMS.")
+        if names := sorted(name for name, grade in by_student.items() if grade.withheld):
+            outcome.append(
+                f"Withheld in {lab}, and not exported: {', '.join(names)}. "
+                "A grade that is already in the LMS stays there."
+            )
         if left_out := sorted(final[lab] - cells.keys()):
             outcome.problem(
-                f"Left out of {lab}: {', '.join(left_out)}. They have no final grade in another lab, where an empty "
-                f"cell would clear the grade in the LMS. Export this lab on its own: `ds101 export {short_name(lab)}` "
-                "with the same --format."
+                f"Left out of {lab}: {', '.join(left_out)}. They have no grade to export in another lab, where an "
+                f"empty cell would clear the grade in the LMS. Export this lab on its own: "
+                f"`ds101 export {short_name(lab)}` with the same --format."
             )
     return labs, cells
 
@@ -281,13 +281,15 @@ def _report(
         held: dict[str, list[str]] = {}
         for student_id, grade in sorted(by_student.items()):
             upload = uploads.get((lab, student_id))
-            if grade.excused:
-                if grade.is_submitted:
-                    outcome.append(f"{student_id} is excused from {lab}, so the submission's grade was not exported.")
+            if grade.excused and grade.is_submitted:
+                outcome.append(f"{student_id} is excused from {lab}, so the submission's grade was not exported.")
+            elif grade.excused and student_id not in placed:
+                outcome.append(f"{student_id} is excused from {lab}, but {advice}.")
+            if grade.excused or grade.withheld:
                 continue
             if student_id in placed:
                 if grade.held:
-                    held.setdefault(grade.reason or NOT_REVIEWED, []).append(student_id)
+                    held.setdefault(for_any_student(grade.reason or NOT_REVIEWED, student_id), []).append(student_id)
                 continue
             reason = advice
             if upload and not directory.is_listed(student_id):

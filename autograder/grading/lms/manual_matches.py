@@ -1,14 +1,12 @@
 """Apply the numbers and students that the instructor passes to `ds101 collect` with ``--match`` and ``--discard``."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
-from autograder.grading.archive_names import short_number
 from autograder.grading.course import CourseError, short_name
 from autograder.grading.gradebook.identity import Directory, Upload
 from autograder.grading.lms.matching import find_listed, record_answer
+from autograder.grading.parsing.archive_names import short_number
 
 
 def find_upload(directory: Directory, lab: str, number: str) -> Upload:

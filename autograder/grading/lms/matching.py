@@ -4,8 +4,6 @@ The evidence is used in this order: the instructor's answer, the LMS's own ID, g
 name counts only if it fits exactly one listed student who has no other ID and whom no other upload claims.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import Counter, defaultdict
@@ -13,13 +11,13 @@ from collections.abc import Iterable
 
 from sqlalchemy import select
 
-from autograder.grading.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS, FOLDER, MOODLE
 from autograder.grading.course import CourseError, short_name
 from autograder.grading.gradebook.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.lms.brightspace_names import SEPARATOR
 from autograder.grading.lms.group_matching import Match, extend_to_groups
 from autograder.grading.lms.student_index import RepositoryOwners, StudentIndex
-from autograder.grading.names import loose_name_key, name_key
+from autograder.grading.parsing.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS, FOLDER, MOODLE
+from autograder.grading.parsing.names import loose_name_key, name_key
 
 GROUP_WORD = re.compile(r"\d|\b(?:team|group|gruppe|groupe|grupo)\b", re.IGNORECASE)
 
@@ -119,9 +117,7 @@ class _Matcher:
             if directory.is_listed(row.student):
                 self.groups[row.lab][name_key(row.group_name)].append(row.student)
         moodle = [upload for upload in directory.uploads if upload.system == MOODLE]
-        self.copies = Counter(
-            (upload.lab, upload.name.partition("-")[0], upload.latest_fingerprint) for upload in moodle
-        )
+        self.copies = Counter(upload.copy_key for upload in moodle)
         brightspace = [upload for upload in directory.uploads if upload.system == BRIGHTSPACE]
         # A site can be set up to show the last name first. One reversed name is not enough to conclude that.
         keys = [name_key(upload.name.rpartition(SEPARATOR)[2]) for upload in (*moodle, *brightspace)]
@@ -293,6 +289,6 @@ class _Matcher:
 
     def _is_group(self, upload: Upload, prefix: str) -> bool:
         """Distinguish the group in "Team 3-Ida Vogl" from the first half of the name in "Anna-Maria Lee"."""
-        has_copies = self.copies[upload.lab, prefix.partition("-")[0], upload.latest_fingerprint] > 1
+        has_copies = self.copies[upload.copy_key] > 1
         is_known = any(name_key(prefix) in groups for groups in self.groups.values())
         return has_copies or is_known or bool(GROUP_WORD.search(prefix))

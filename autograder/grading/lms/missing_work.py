@@ -4,8 +4,6 @@ A zero is stored apart from the submissions, and every export checks again that 
 later, an extension and an excusal therefore all take its place.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from nbgrader.api import Assignment
@@ -14,14 +12,16 @@ from sqlalchemy import delete, select
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import MISSING_WORK, now, upsert
 from autograder.grading.gradebook.deadlines import Deadlines
-from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import Directory, open_directory
+from autograder.grading.gradebook.late_penalty import DAY
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.lms.list_changes import excused_students, missing_students
+from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.placement import Outcome, reconcile_course
 from autograder.grading.locking import lock_course
-from autograder.grading.submissions.submission_files import invalid_folders, submissions, unknown_entries
+from autograder.grading.submissions.finality import Term
+from autograder.grading.submissions.late_days import all_excused, submitters_of
+from autograder.grading.submissions.submission_files import invalid_folders, unknown_entries
 
 
 def give_zeros(course: Course, lab: str) -> Outcome:
@@ -32,6 +32,7 @@ def give_zeros(course: Course, lab: str) -> Outcome:
     """
     with lock_course(course):
         outcome = reconcile_course(course)
+        deadlines = Term(course).deadlines(lab)
         with open_directory(course) as directory:
             if not submissions_of(directory.session, lab):
                 raise CourseError(f"{lab} has no grades. Collect it, and run `ds101 grade {short_name(lab)}` first.")
@@ -39,7 +40,7 @@ def give_zeros(course: Course, lab: str) -> Outcome:
                 raise CourseError("There is no class list. Import one with `ds101 students FILE`.")
             if problem := _unmatched_work(directory, lab):
                 raise CourseError(f"No zero was given. {problem}")
-            obstacles = _obstacles(directory, lab)
+            obstacles = _obstacles(directory, deadlines, lab)
             zeros = [student for student, obstacle in obstacles.items() if not obstacle]
             for student in zeros:
                 upsert(directory.session, MISSING_WORK, {"lab": lab, "student": student})
@@ -62,13 +63,14 @@ def withdraw_zeros(course: Course, lab: str) -> Outcome:
     return Outcome([f"Withdrew the zeros in {lab}: {students}. If you have uploaded them, remove them in the LMS."])
 
 
-def current_zeros(directory: Directory, lab: str, outcome: Outcome) -> list[str]:
+def current_zeros(directory: Directory, deadlines: Deadlines, lab: str, outcome: Outcome) -> list[str]:
     """Return the students whose zero still applies, and report those whose zero is left out for now."""
     recorded = _recorded_zeros(directory, lab)
     if not recorded:
         return []
     unmatched = _unmatched_work(directory, lab)
-    obstacles = {name: why or unmatched for name, why in _obstacles(directory, lab).items() if name in recorded}
+    absent = _obstacles(directory, deadlines, lab)
+    obstacles = {name: why or unmatched for name, why in absent.items() if name in recorded}
     outcome += [f"The zero for {student} in {lab} is left out: {why}" for student, why in obstacles.items() if why]
     return [student for student, obstacle in obstacles.items() if not obstacle]
 
@@ -78,18 +80,9 @@ def _recorded_zeros(directory: Directory, lab: str) -> set[str]:
     return set(map(directory.current_id, stored))
 
 
-def _submitters(directory: Directory, lab: str) -> set[str]:
-    course = directory.course
-    return {
-        *submissions(course.folder("submitted"), lab, course.labs()),
-        *(submission.student_id for submission in submissions_of(directory.session, lab)),
-        *(owner for upload in directory.uploads if upload.lab == lab for owner in upload.owners),
-    }
-
-
 def _unmatched_work(directory: Directory, lab: str) -> str:
     """Return a message about the submissions that may belong to any student, or "" if there are none."""
-    unlisted = sorted(student for student in _submitters(directory, lab) if not directory.is_listed(student))
+    unlisted = sorted(student for student in submitters_of(directory, lab) if not directory.is_listed(student))
     names = ", ".join([*unlisted, *invalid_folders(directory.course.folder("submitted"), lab)])
     return names and (
         f"The work of {names} is not matched to the class list. Import a newer list, rename the folder, or run "
@@ -97,12 +90,11 @@ def _unmatched_work(directory: Directory, lab: str) -> str:
     )
 
 
-def _obstacles(directory: Directory, lab: str) -> dict[str, str]:
+def _obstacles(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
     """Return, for each enrolled student without a submission, what rules out a zero, or "" if nothing does."""
     course = directory.course
-    deadlines = matched_deadlines(course, directory.session)
-    submitters, partners = _submitters(directory, lab), partners_in(directory, lab)
-    excused, dropped = excused_students(directory, lab), missing_students(directory)
+    submitters, partners = submitters_of(directory, lab), partners_in(directory, lab)
+    excused, dropped = all_excused(directory, deadlines, lab), missing_students(directory)
     stray_files = dict(unknown_entries(course.folder("submitted"), course.labs()))
     in_worksheet = {row.student for row in directory.participants().values() if row.lab == lab and row.submitted}
 
@@ -126,10 +118,13 @@ def _obstacles(directory: Directory, lab: str) -> dict[str, str]:
 
 
 def _ends(directory: Directory, deadlines: Deadlines, lab: str, student: str) -> list[datetime]:
-    """Return the end of the grace period under each rule that may be a student's."""
+    """Return the end of the grace period and the free late days, under each rule that may be a student's."""
     if deadlines.leaves_to_nbgrader(lab, student):
         due = directory.session.scalar(select(Assignment.duedate).where(Assignment.name == lab))
         return [due.replace(tzinfo=UTC)] if due else []
     unclear = (row.rule for row in deadlines.unclear if row.lab == lab and student in row.candidates)
     rules = filter(None, [deadlines.rule(lab, student), *unclear])
-    return [(rule.due + rule.grace).astimezone(rule.local_zone) for rule in rules]
+    balance = max(deadlines.account(student).balances)
+    return [
+        (rule.due + rule.grace + min(balance, rule.max_late_days) * DAY).astimezone(rule.local_zone) for rule in rules
+    ]

@@ -1,7 +1,5 @@
 """Make `nbgrader export` write the grades of `ds101 export`, in nbgrader's own layout."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -10,12 +8,14 @@ from nbgrader.plugins import CsvExportPlugin
 from sqlalchemy import select
 
 from autograder.grading.course import Course
-from autograder.grading.folders import replacing
+from autograder.grading.files.folders import replacing
 from autograder.grading.gradebook.database import with_graded_labs
 from autograder.grading.gradebook.identity import Directory, open_directory
-from autograder.grading.lms.export import current_grades, format_csv, with_excusals
-from autograder.grading.lms.lms_tables import NOT_REVIEWED, LabGrade, format_points
+from autograder.grading.lms.export import current_grades, format_csv
+from autograder.grading.lms.export_changes import compare_with_last_export
+from autograder.grading.lms.lms_tables import LabGrade, format_points
 from autograder.grading.lms.placement import Outcome
+from autograder.grading.submissions.finality import NOT_REVIEWED, Term
 from ds101.errors import Ds101Error
 
 # All but the last are nbgrader's columns.
@@ -41,13 +41,16 @@ class FinalGradesPlugin(CsvExportPlugin):
         self.log.info("Wrote %s", path)
         for message in outcome:
             self.log.warning("%s", message)
+        outcome.when_delivered()
         if not outcome.complete:
             raise SystemExit(1)
 
     def _table(self, outcome: Outcome) -> str:
         course = with_graded_labs(Course.of(self.config))
         labs = [course.lab(str(name)) for name in self.assignment] or course.labs()
-        grades, _ = current_grades(course, labs, outcome)
+        term = Term(course)
+        grades, _ = current_grades(term, labs, outcome)
+        compare_with_last_export(term, list(grades), outcome)
         with open_directory(course) as directory:
             rows = [row for lab in grades for row in self._rows(directory, lab, dict(grades[lab]), outcome)]
         return format_csv(COLUMNS, rows)
@@ -58,15 +61,17 @@ class FinalGradesPlugin(CsvExportPlugin):
         assignment = directory.session.scalars(select(Assignment).where(Assignment.name == lab)).one()
         times = {submission.student_id: submission.timestamp for submission in assignment.submissions}
         maximum = format_points(float(assignment.max_score or 0))
-        grades = with_excusals(directory, lab, grades)
         students = directory.students.keys() | grades.keys()
         if self.student:
             students &= set(map(str, self.student))
         for student_id in sorted(students):
             grade, student = grades.get(student_id, LabGrade()), directory.students.get(student_id)
-            if grade.held:
+            if grade.withheld:
+                outcome.append(f"Withheld in {lab}: {student_id}. A grade that is already in the LMS stays there.")
+            elif grade.held:
                 outcome.append(f"Held for review in {lab}: {student_id}. {grade.reason or NOT_REVIEWED}")
-            scores = [grade.raw, grade.penalty, "" if grade.excused else grade.published]
+            shown = LabGrade() if grade.withheld else grade
+            scores = [shown.raw, shown.penalty, "" if grade.excused else shown.published]
             yield [
                 lab,
                 *(str(time or "") for time in (assignment.duedate, times.get(student_id))),

@@ -1,21 +1,20 @@
 """Put every submission under the student it belongs to. `students`, `collect` and `grade` all call `reconcile`."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
-from autograder.grading.archive_names import CANVAS
 from autograder.grading.course import Course, CourseError
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.identity import Directory, Discarded, Upload, full_name, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.lms.group_matching import Match
+from autograder.grading.lms.group_matching import Match, is_unrecorded_copy
 from autograder.grading.lms.matching import format_question, match_uploads, record_answer
-from autograder.grading.lms.worksheets import apply_submission_times, assign_worksheets
-from autograder.grading.names import display_name, name_key, safe_id
+from autograder.grading.lms.worksheets import assign_worksheets
+from autograder.grading.parsing.archive_names import CANVAS
+from autograder.grading.parsing.names import display_name, name_key, safe_id
 from autograder.grading.submissions.group_copies import copy_within_groups
+from autograder.grading.submissions.lms_times import apply_submission_times
 from autograder.grading.submissions.moving import (
     copy_submission,
     delete_grades,
@@ -24,7 +23,7 @@ from autograder.grading.submissions.moving import (
     set_aside,
     submitted_entries,
 )
-from autograder.grading.submissions.submission_files import read_submission, submissions
+from autograder.grading.submissions.submission_files import submissions
 
 # Asks who a submitter is, given the question. Returns students, or None if the instructor does not answer.
 Ask = Callable[[str], Sequence[str] | None]
@@ -34,6 +33,8 @@ class Outcome(list[str]):
     """The messages of a command. It is `complete` unless something needs the instructor's attention."""
 
     complete = True
+    # Called once the output and the messages have been written, so that a failed command can report them again.
+    when_delivered: Callable[[], None] = staticmethod(lambda: None)
 
     def problem(self, message: str) -> None:
         """Add a message that makes the command exit with a nonzero status."""
@@ -107,8 +108,7 @@ def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
         for problem in copy_within_groups(directory, lab):
             outcome.problem(problem)
     try:
-        for problem in apply_submission_times(directory):
-            outcome.problem(problem)
+        apply_submission_times(directory)
     except CourseError as error:  # An invalid deadlines.csv must not hide the report of what has been done.
         outcome.problem(str(error))
 
@@ -191,7 +191,7 @@ def _place(directory: Directory, upload: Upload, owners: Sequence[str], outcome:
     for target in joining:
         if holder and submitted_entries(course, target, lab):
             is_blocked = target in moves and submitted_entries(course, moves[target], lab)
-            if is_blocked or not _is_unrecorded_copy(directory, lab, holder, target):
+            if is_blocked or not is_unrecorded_copy(directory, lab, holder, target):
                 outcome.problem(_format_conflict(lab, holder, target))
                 return
     for target in joining:  # The copies come first, so that a repeated command still finds their source.
@@ -206,17 +206,6 @@ def _place(directory: Directory, upload: Upload, owners: Sequence[str], outcome:
     for owner in previous:
         remove_if_unused(directory, owner)
     directory.session.commit()
-
-
-def _is_unrecorded_copy(directory: Directory, lab: str, holder: str, target: str) -> bool:
-    """Return whether a student who owns no upload has the holder's files and time, as after an interrupted `_place`."""
-    if any(upload.lab == lab and target in upload.owners for upload in directory.uploads):
-        return False
-    course = directory.course
-    original, copy = (
-        read_submission(course.folder("submitted"), name, lab, [], course.labs()) for name in (holder, target)
-    )
-    return (original.notebooks, original.files, original.timestamp) == (copy.notebooks, copy.files, copy.timestamp)
 
 
 def _merge_placeholders(directory: Directory, outcome: Outcome) -> None:
@@ -248,7 +237,7 @@ def _same_students(directory: Directory, folders: set[str], with_uploads: set[st
     """Map each placeholder to the only listed student who has its LMS ID, or its ID as login, address or full name."""
     index: dict[tuple[str, str], set[str]] = defaultdict(set)
     for student in directory.listed():
-        login = directory.listings[student.id].login if student.id in directory.listings else ""
+        login, _ = directory.login_and_sis_id(student.id)
         for alias in (student.id, student.email or "", login):
             index["alias", alias.casefold()].add(student.id)
         index["name", name_key(full_name(student))].add(student.id)

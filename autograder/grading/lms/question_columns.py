@@ -1,7 +1,5 @@
 """`ds101 export --by-question`: add a column with the points for each question."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 

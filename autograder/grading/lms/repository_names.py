@@ -4,13 +4,11 @@ Classroom calls a repository ``ASSIGNMENT-USERNAME`` or ``ASSIGNMENT-TEAM``, and
 commit. Every part may contain hyphens, so ``hw-mary-ann`` is not from ``ann`` unless ``hw-mary`` is the assignment.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from autograder.grading.names import is_lab_title, name_key
+from autograder.grading.parsing.names import is_lab_title, name_key
 
 MAX_WORDS = 24
 # A short number is more likely the end of a username than a commit.

@@ -5,18 +5,16 @@ may not, and Moodle numbers groups and participants separately. A submission in 
 both are kept.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import count
 
-from autograder.grading.archive_names import BLACKBOARD, FOLDER, MOODLE, short_number
 from autograder.grading.gradebook.identity import Directory, Upload
 from autograder.grading.lms.repository_names import is_generic, named_labs, repository_of
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import Entry, Submission, fingerprint, printable
-from autograder.grading.names import name_key
+from autograder.grading.parsing.archive_names import BLACKBOARD, FOLDER, MOODLE, short_number
+from autograder.grading.parsing.names import name_key
 
 
 def number_submissions(

@@ -1,33 +1,31 @@
 """`ds101 students`: add the people in a class list to the gradebook."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from pathlib import Path
 
 from sqlalchemy import delete
 
-from autograder.grading.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.identity import (
-    BlackboardColumn,
-    BrightspaceColumn,
-    CanvasColumn,
+    COLUMN_TABLES,
     Directory,
     GitHubAccount,
     LmsMaximum,
     Membership,
+    Observation,
     Participant,
     full_name,
     open_directory,
 )
-from autograder.grading.lms.class_lists import ClassList, Person, read_class_list
+from autograder.grading.lms.archive_files import Download, download_of
+from autograder.grading.lms.class_lists import COLUMN_ID, ClassList, GradeColumn, Person, read_class_list
 from autograder.grading.lms.list_changes import record_excusals, record_members
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets
 from autograder.grading.locking import lock_course
-from autograder.grading.names import is_lab_title, mentions_lab, name_key, safe_id
+from autograder.grading.parsing.archive_names import MOODLE
+from autograder.grading.parsing.names import is_lab_title, mentions_lab, name_key, safe_id
 from ds101.text import plural
 
 
@@ -67,7 +65,12 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
         if not is_classroom_roster and all(student_ids.values()):
             outcome += record_members(directory, path.name, student_ids, earlier_ids)
         if is_worksheet:
-            lab = _save_worksheet(directory, lab, student_ids)
+            lab = _save_worksheet(directory, lab, student_ids, download_of(path))
+            outcome += [
+                f"{student_id or person.participant}: Moodle has an extension until {person.extension:%Y-%m-%d %H:%M}."
+                for person, student_id in student_ids.items()
+                if person.extension
+            ]
             _update_maximum(directory, lab, people)
         if class_list.has_groups:
             _save_groups(directory, lab, student_ids)
@@ -88,7 +91,7 @@ class _Enrollment:
         self.in_file = Counter(key for person in people for key in set(self._keys(person)))
         self.index: dict[tuple[str, str], set[str]] = defaultdict(set)
         for student in directory.listed():
-            login, sis_id = self._login_and_sis_id(student.id)
+            login, sis_id = self.directory.login_and_sis_id(student.id)
             keys = [("id", student.id.casefold()), ("id", login.casefold()), ("lms", student.lms_user_id or "")]
             keys += [("email", (student.email or "").casefold()), ("name", name_key(full_name(student)))]
             keys += [("sis", sis_id), ("sis", student.lms_user_id or "")]
@@ -114,10 +117,6 @@ class _Enrollment:
                     f"and {student.id}. Correct the ID of one of them. Nothing was imported."
                 )
         return student_ids
-
-    def _login_and_sis_id(self, student_id: str) -> tuple[str, str]:
-        listing = self.directory.listings.get(student_id)
-        return (listing.login, listing.sis_id) if listing else ("", "")
 
     @staticmethod
     def _keys(person: Person) -> dict[tuple[str, str], None]:
@@ -149,7 +148,7 @@ class _Enrollment:
             return ""
         if kind in ("mailbox", "name") and person.email and student.email:
             return ""
-        login, sis_id = self._login_and_sis_id(student.id)
+        login, sis_id = self.directory.login_and_sis_id(student.id)
         has_other_login = person.login and login and person.login.casefold() != login.casefold()
         has_other_sis_id = person.sis_id and sis_id and person.sis_id != sis_id
         if kind == "name" and (has_other_login or has_other_sis_id):  # Two sections may have students with one name.
@@ -206,13 +205,17 @@ class _Enrollment:
         return self.directory.unused_id(*choices, numbered)
 
 
-def _save_worksheet(directory: Directory, lab: str, student_ids: dict[Person, str]) -> str:
+def _save_worksheet(directory: Directory, lab: str, student_ids: dict[Person, str], download: Download) -> str:
     """Store the rows of a grading worksheet, and return its lab if that is known by now."""
     first = min(person.participant for person in student_ids)
     sheet = lab or UNKNOWN_LAB + first
     for person, student_id in student_ids.items():
         row = Participant(sheet, person.participant, person.name, student_id, person.submitted, person.maximum)
         directory.session.merge(row)
+        time = person.submitted.isoformat() if person.submitted else ""
+        directory.observe(
+            Observation(sheet, MOODLE, row.number, "", time, *download, person.extension, person.is_draft)
+        )
     assign_worksheets(directory)
     participants = directory.participants()
     if lab or (sheet, first) in participants:
@@ -239,8 +242,16 @@ def _save_groups(directory: Directory, lab: str, student_ids: dict[Person, str])
 def _save_grade_columns(
     directory: Directory, class_list: ClassList, student_ids: dict[Person, str], outcome: Outcome
 ) -> None:
-    for lab in directory.course.labs():
-        columns = [column for column in class_list.grade_columns if is_lab_title(column.assignment, lab)]
+    labs = directory.course.labs()
+    for lab in labs:
+        named = [column for column in class_list.grade_columns if is_lab_title(column.assignment, lab)]
+        # An upload finds the column by its ID, so a renamed column still receives the lab's grades.
+        known = [column for column in class_list.grade_columns if _is_column_of(directory, lab, column)]
+        for column in known:
+            if column not in named and any(is_lab_title(column.assignment, other) for other in labs):
+                known = []
+                outcome += _forget_column(directory, lab, column, student_ids)
+        columns = named if len(named) == 1 else known
         if len(columns) != 1:
             outcome += [
                 f'The excused grades in the column "{column.title}" were not imported. If it is for {lab}, make sure '
@@ -252,13 +263,22 @@ def _save_grade_columns(
         (column,) = columns
         if column.maximum:
             directory.session.merge(LmsMaximum(lab, column.system, column.maximum))
-        if column.system == CANVAS:
-            directory.session.merge(CanvasColumn(lab, column.title))
-        elif column.system == BLACKBOARD:
-            directory.session.merge(BlackboardColumn(lab, column.title))
-        elif column.system == BRIGHTSPACE:
-            directory.session.merge(BrightspaceColumn(lab, column.title))
+        directory.session.merge(COLUMN_TABLES[column.system](lab, column.title))
         outcome += record_excusals(directory, lab, column, student_ids)
+
+
+def _is_column_of(directory: Directory, lab: str, column: GradeColumn) -> bool:
+    """Return whether a column has the ID of the one that was last imported for a lab."""
+    now, before = (COLUMN_ID.search(title) for title in (column.title, directory.column_title(column.system, lab)))
+    return bool(now and before and now[1] == before[1])
+
+
+def _forget_column(directory: Directory, lab: str, column: GradeColumn, student_ids: dict[Person, str]) -> list[str]:
+    """Remove what a column said about a lab, now that it is named after another lab."""
+    table = COLUMN_TABLES[column.system]
+    directory.session.execute(delete(table).where(table.lab == lab))
+    directory.session.execute(delete(LmsMaximum).where(LmsMaximum.lab == lab, LmsMaximum.system == column.system))
+    return record_excusals(directory, lab, column._replace(excused_lines=frozenset()), student_ids)
 
 
 def _resolve_identifiers(directory: Directory, file: str, people: list[Person], warnings: list[str]) -> list[Person]:

@@ -1,7 +1,5 @@
 """Look up listed students by the identifiers that appear in archives and groups files."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterable
 from typing import NamedTuple
@@ -11,7 +9,7 @@ from sqlalchemy import select
 from autograder.grading.gradebook.identity import Directory, GitHubAccount, Membership, full_name
 from autograder.grading.gradebook.student_lookup import StudentLookup
 from autograder.grading.lms.repository_names import assignments_in, readings, repository_of
-from autograder.grading.names import loose_name_key, name_key
+from autograder.grading.parsing.names import loose_name_key, name_key
 
 
 class RepositoryOwners(NamedTuple):

@@ -1,10 +1,8 @@
 """Extract one submission from an archive, within limits and without trusting the names of its files."""
 
-from __future__ import annotations
-
-import errno
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from hashlib import sha256
@@ -13,8 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 from zipfile import ZipFile, ZipInfo
 
-from autograder.grading.archive_names import EntryName
-from autograder.grading.names import is_notebook, mentions_lab, named_notebook
+from autograder.grading.parsing.archive_names import EntryName
+from autograder.grading.parsing.names import is_notebook, mentions_lab, named_notebook
 from autograder.grading.submissions.safe_files import MAX_DEPTH
 from autograder.grading.submissions.submission_files import (
     MAX_FILE_BYTES,
@@ -29,7 +27,6 @@ MAX_FILES = 1000
 MAX_BYTES = 2 * MAX_RAW_NOTEBOOK_BYTES
 MAX_NAME_BYTES = 120
 UTF8_FLAG = 0x800
-EARLIER_ATTEMPT = "The earlier attempt"  # The start of a note that applies only if the latest submission counts.
 
 Files = dict[str, ZipInfo]  # The files of an archive, by path.
 
@@ -51,6 +48,7 @@ class Submission:
     notes: list[str] = field(default_factory=list)
     zone: str = ""  # The abbreviation of the time zone of `submitted`, if it is ambiguous.
     earlier: list[Submission] = field(default_factory=list)  # The earlier attempts in the archive, oldest first.
+    order: int = 0  # Moodle's names have no order, so the time of the download takes its place.
 
     @property
     def name(self) -> EntryName:
@@ -60,7 +58,7 @@ class Submission:
     @property
     def attachment(self) -> int:
         """A number that is larger for a later upload, or 0 if the archive does not give an order."""
-        return max(name.attachment for _, name in self.entries)
+        return self.order or max(name.attachment for _, name in self.entries)
 
 
 class Unpacked(NamedTuple):
@@ -73,10 +71,8 @@ class Unpacked(NamedTuple):
 def entry_path(info: ZipInfo) -> str:
     """Return the path of an entry. Many programs write UTF-8 names without setting the flag that says so."""
     if not info.flag_bits & UTF8_FLAG:
-        try:
+        with suppress(UnicodeError):
             return info.filename.encode("cp437").decode("utf-8")
-        except UnicodeError:
-            pass
     return info.filename
 
 
@@ -157,9 +153,7 @@ def _extract(archive: ZipFile, info: ZipInfo, folder: Path, parts: list[str], fi
     path = folder.joinpath(*parts)
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-    except OSError as error:
-        if error.errno not in (errno.EEXIST, errno.ENOTDIR):
-            raise
+    except FileExistsError, NotADirectoryError:
         path = folder / path.name  # Another file of the submission has the name of this file's folder.
     if path.exists():
         path = next(copy for number in count(2) if not (copy := path.with_name(f"({number}) {path.name}")).exists())

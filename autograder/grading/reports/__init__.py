@@ -3,7 +3,7 @@
 - tables.py               the tables that `ds101 grade` prints
 - feedback.py             `ds101 feedback`
 - feedback_files.py       writes the files in feedback/
-- held_feedback.py        removes the scores from the page of a grade that is not final
+- feedback_status.py      says which submission counts, or removes the scores of a grade that is not final
 - feedback_summary.py     names the tasks in the summary of a feedback page
 - feedback_comments.py    shows a grader's comment as plain text or as Markdown
 - report.py               `ds101 report`

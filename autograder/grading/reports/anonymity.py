@@ -1,18 +1,16 @@
 """Remove what identifies a student from the text on the grading page."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from html import escape
 
-from autograder.grading.names import name_key
+from autograder.grading.parsing.names import name_key
 from autograder.grading.submissions.written import COMBINED, COPIED, IN_FILE, MISSING, MOVED
 
 MASK = "[student]"
 MIN_NAME = 3  # A shorter name, such as An, may well be a word of a reason.
 MIN_JOINED_NAME = 4  # A shorter name may well be part of another word, as Ada is of "metadata".
-PRIVATE_NOTICE = "There was a problem with this submission. Your instructor can see the details with --names."
+PRIVATE_NOTICE = "There was a problem with this submission. A page written with --names has the details."
 HOME_FOLDER = re.compile(r"((?<![\w.])[/\\]{1,4}(?:home|Users)[/\\]{1,4})[\w.@-]+(?:(?: [\w.-]+){1,3}(?=[/\\]))?")
 # The parts of the reasons for not running a submission that cannot contain the name of a file.
 SAFE_SENTENCE = re.compile(
@@ -51,9 +49,9 @@ def anonymous_notice(notice: str) -> str:
         if notice.startswith(known):
             return known
     if notice.startswith(IN_FILE.partition("{")[0]):
-        return IN_FILE.format("a separate file, which your instructor has")
+        return IN_FILE.format("a separate file, which is in submitted/")
     if match := SAFE_SENTENCE.match(notice):
-        return f"{match[0]}. Your instructor has the submitted files."
+        return f"{match[0]}. Its files are in submitted/."
     if match := FILE_PROBLEM.search(notice):
-        return f"A file {match[1]}. Your instructor has the submitted files."
+        return f"A file {match[1]}. The files are in submitted/."
     return notice and PRIVATE_NOTICE

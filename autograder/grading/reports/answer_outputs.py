@@ -1,7 +1,5 @@
 """The outputs of an answer's code cells, as HTML that runs no code and makes no requests."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 The page is handed to teaching assistants. Unless an option asks for them, it contains no names and no model answers.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Callable
@@ -25,11 +23,12 @@ from autograder.grading.reports.answer_outputs import Mask, outputs_html, with_o
 from autograder.grading.reports.held_checks import check_view
 from autograder.grading.reports.pages import write_page
 from autograder.grading.reports.written_answers import Answer, Question, for_graders, read_questions
-from autograder.grading.rubrics import completion_comment, deduction, fitting_comment
+from autograder.grading.rubrics import completion_comment, deduction, earlier_wordings, fitting_comment
 from autograder.notebooks.formulas import render
 from autograder.notebooks.html import sanitize_html
 from ds101.reports.card.markup import style_element
 
+TAG_START = re.compile(r"<(?=[a-zA-Z/!?])")
 UNREADABLE = (
     "The graded notebooks of {students} are missing or damaged, so their answers are not shown. "
     "Regrade them with `ds101 grade {lab} --student NAME`."
@@ -144,6 +143,7 @@ def _question_view(
         "is_check": question.is_check,
         "rubric": question.rubric,
         "deductions": [deduction(item) for item in question.rubric],
+        "earlier_wordings": earlier_wordings(question.rubric),
         "completion": completion_comment([]),
         "completion_with_rubric": completion_comment(question.rubric),
         "text": render(question.text, sanitize_html, question.images),
@@ -156,11 +156,16 @@ def _question_view(
 def _written_view(answer: Answer, path: Path, *, names: bool) -> dict[str, Any]:
     mask: Mask = str if names else partial(without_names, answer.identifiers)
     shown = (
-        _html(NotebookNode(cell, source=mask(cell.source))) + outputs_html(cell.outputs, mask)
+        _html(NotebookNode(cell, source=_as_typed(cell, mask))) + outputs_html(cell.outputs, mask)
         for cell in with_outputs(answer.cells, path)
     )
     notice = answer.shown_grade.notice
     return {"html": "".join(shown), "notice": notice if names else anonymous_notice(notice)}
+
+
+def _as_typed(cell: NotebookNode, mask: Mask) -> str:
+    """Return a cell's source with its HTML tags as text, which could otherwise hide words or imitate the page."""
+    return mask(TAG_START.sub("&lt;", cell.source) if cell.cell_type == "markdown" else cell.source)
 
 
 def _answer_view(course: Course, lab: str, question: Question, answer: Answer, options: PageOptions) -> dict[str, Any]:
@@ -178,6 +183,7 @@ def _answer_view(course: Course, lab: str, question: Question, answer: Answer, o
         "id": answer.ids[0],
         "version": answer.version,
         "is_attempt": answer.is_attempt,
+        "unrun_submission": "" if grade.was_run else answer.number,
         "authors": answer.authors if options.names else "",
         "grade": grade,
         "source": _source_of(answer),

@@ -54,6 +54,7 @@ function showActions() {
   element("accept").textContent = isCheck ? `Accept ${points} ${unit}` : "Full points";
   element("accept").hidden = !points;
   element("credit-rest").hidden = Boolean(isCheck);
+  element("zero-submission").hidden = !current.answer?.unrunSubmission;
 }
 
 export function showComments() {
@@ -95,8 +96,11 @@ function statusOf(answer) {
   if (hasInvalidPoints(answer)) {
     return `Enter a number from 0 to ${answer.question.maximum}.`;
   }
-  const outdated = answer.entry ? null : answer.outdatedEntry;
-  const earlier = outdated ? `Your earlier grade: ${outdated.points || "none"}.` : "";
+  const own = answer.outdatedEntries.find((entry) => isBy(entry, current.grader));
+  const outdated = answer.entry ? null : (own ?? answer.outdatedEntries[0]);
+  const earlier = outdated
+    ? `${own ? "Your" : `${outdated.grader}'s`} earlier grade: ${outdated.points || "none"}.`
+    : "";
   if (outdated && outdated.version !== answer.version && !yieldsToGradebook(answer, outdated)) {
     const work = answer.question.isCheck ? "submission" : "answer";
     return `This ${work} or its maximum has changed. ${earlier} ${outdated.comment}`;

@@ -18,6 +18,7 @@ function readQuestion(section, index) {
     guide,
     items,
     deductions: items.map((item) => item.dataset.deduction),
+    earlierWordings: Object.entries(JSON.parse(section.dataset.earlierWordings)),
     tab: document.querySelectorAll("nav button")[index],
     comments: [],
   };
@@ -78,8 +79,7 @@ export function loadEntries(answer) {
   const stored = loadGrades(answer.id);
   const isCurrent = (entry) => entry.version === answer.version && !yieldsToGradebook(answer, entry);
   setEntries(answer, stored.filter(isCurrent));
-  const outdated = stored.filter((entry) => !isCurrent(entry));
-  answer.outdatedEntry = outdated.find((entry) => isBy(entry, current.grader)) ?? outdated[0] ?? null;
+  answer.outdatedEntries = stored.filter((entry) => !isCurrent(entry));
 }
 
 export function storeEntries(answer, entries) {

@@ -1,7 +1,5 @@
 """Select the cells and the submitted modules that a grader needs to decide a check."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

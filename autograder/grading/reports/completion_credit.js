@@ -13,7 +13,7 @@ function outcomeOf(answer) {
   if (!answer.isAttempt) {
     return "blank";
   }
-  const hasDecision = [answer, answer.entry, answer.outdatedEntry].some((grade) => isDecision(grade, question));
+  const hasDecision = [answer, answer.entry, ...answer.outdatedEntries].some((grade) => isDecision(grade, question));
   const hasDeduction = deductionsIn(gradeOf(answer).comment, question).length > 0;
   const hasNotice = answer.article.querySelector(":scope > .notice");
   return hasDecision || hasDeduction || hasNotice ? "unclear" : "credited";

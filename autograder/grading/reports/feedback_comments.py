@@ -2,22 +2,18 @@
 
 The grading page shows a comment as plain text, so the student gets plain text too. A comment from formgrader is
 Markdown, as in any nbgrader course. A check that a grader has decided says so, and no longer says that it is held.
+Until a grade is final, the checks' reports are left out, because they show points throughout.
 """
-
-from __future__ import annotations
 
 import re
 from html import escape
 from typing import Any
 
 from nbformat import NotebookNode, v4
-from nbgrader.api import Assignment, Grade, Notebook, SubmittedAssignment, SubmittedNotebook
+from nbgrader.api import Grade, Gradebook
 from nbgrader.preprocessors import NbGraderPreprocessor
-from sqlalchemy import create_engine, inspect, select
-from sqlalchemy.orm import Session
 
 from autograder.grading.assignments.edits import name_of
-from autograder.grading.gradebook.database import IMPORTED_GRADES, REMARKS
 from autograder.grading.gradebook.grader_records import Import, check_comment, imports_of_grades
 from autograder.grading.gradebook.remarks import Remark, read_remarks, standing_remarks, with_remarks
 from autograder.grading.rubrics import fitting_comment, join_comments
@@ -25,9 +21,11 @@ from autograder.notebooks.sanitize import escape_unknown_tags
 
 # These would end the block of HTML, or start a formula in it.
 ENTITIES = {ord(character): f"&#{ord(character)};" for character in "\n$\\"}
-FORMATTED = "ds101_comments_formatted"  # Both `ds101 feedback` and the exporter add this preprocessor.
 HELD_NOTICE = re.compile(r"<p><b>Held for manual review\.([^<]*)</b></p>")
 PROVISIONAL = "This score is not final. Something has changed since it was given, so a grader will review it again."
+HELD_CHECK = "This check is held for manual review."
+WITHHELD = "The result appears here once your grade is final."
+IS_HELD, SUBMITTED = "ds101_is_held", "ds101_submitted"  # The resources that are shared with feedback_status.py.
 REVIEW_STYLE = "padding: .6em; border-left: 4px solid #337ab7; margin-bottom: .6em"
 
 
@@ -35,40 +33,25 @@ class CommentFormatter(NbGraderPreprocessor):
     """A preprocessor that prepares the comments for the feedback's template, which renders them as Markdown."""
 
     def preprocess(self, nb: NotebookNode, resources: Any) -> tuple[NotebookNode, Any]:
-        if nb.metadata.get(FORMATTED) or "nbgrader" not in resources:
-            return nb, resources
-        nb.metadata[FORMATTED] = True
-        engine = create_engine(resources["nbgrader"]["db_url"])
-        try:
-            # A course that only nbgrader's own commands have used lacks the tables of ds101.
-            tables = inspect(engine).get_table_names()
-            with Session(engine) as session:
-                grades = _grades_of(session, resources["nbgrader"])
-                ids = [grade.id for grade in grades.values()]
-                imports = imports_of_grades(session, ids) if IMPORTED_GRADES.name in tables else {}
-                logged = read_remarks(session, ids) if REMARKS.name in tables else {}
-                remarks = {key: standing_remarks(own, imports.get(key, [])) for key, own in logged.items()}
-                _format_cells(nb, grades, imports, remarks)
-        finally:
-            engine.dispose()
+        names = resources["nbgrader"]
+        with Gradebook(names["db_url"]) as book:
+            submitted = book.find_submission_notebook(names["notebook"], names["assignment"], names["student"])
+            grades = {grade.name: grade for grade in submitted.grades}
+            ids = [grade.id for grade in submitted.grades]
+            imports, logged = imports_of_grades(book.db, ids), read_remarks(book.db, ids)
+            remarks = {key: standing_remarks(own, imports.get(key, [])) for key, own in logged.items()}
+            _format_cells(nb, grades, imports, remarks, is_held=resources[IS_HELD])
+            resources[SUBMITTED] = submitted.assignment.timestamp
         return nb, resources
 
 
-def _grades_of(session: Session, names: dict[str, str]) -> dict[str, Grade]:
-    query = (
-        select(Grade)
-        .join(SubmittedNotebook, Grade.notebook_id == SubmittedNotebook.id)
-        .join(SubmittedAssignment, SubmittedNotebook.assignment_id == SubmittedAssignment.id)
-        .join(Notebook, SubmittedNotebook.notebook_id == Notebook.id)
-        .join(Assignment, Notebook.assignment_id == Assignment.id)
-        .where(SubmittedAssignment.student_id == names["student"])
-        .where(Assignment.name == names["assignment"], Notebook.name == names["notebook"])
-    )
-    return {grade.name: grade for grade in session.scalars(query)}
-
-
 def _format_cells(
-    notebook: NotebookNode, grades: dict[str, Grade], imports: dict[str, list[Import]], remarks: dict[str, list[Remark]]
+    notebook: NotebookNode,
+    grades: dict[str, Grade],
+    imports: dict[str, list[Import]],
+    remarks: dict[str, list[Remark]],
+    *,
+    is_held: bool,
 ) -> None:
     checks: list[Grade] = []  # those between the current cell and the next answer cell
     for cell in reversed(notebook.cells):
@@ -81,7 +64,8 @@ def _format_cells(
             _format_comment(settings, grade, own_imports, own_remarks)
         elif grade and cell.cell_type == "code":
             checks.append(grade)
-            _show_review(cell, grade, own_imports, own_remarks)
+            status = _withhold_report(cell, grade) if is_held else _apply_decision(cell, grade)
+            _show_review(cell, status, own_imports, own_remarks)
         if settings.get("solution"):
             checks = []
 
@@ -105,9 +89,8 @@ def _format_comment(settings: NotebookNode, grade: Grade | None, imports: list[I
     settings.comment = comment and convert(comment)
 
 
-def _show_review(cell: NotebookNode, grade: Grade, imports: list[Import], remarks: list[Remark]) -> None:
-    """Put the graders' decision and comments above a check's report, if there are any."""
-    html = _apply_decision(cell, grade)
+def _show_review(cell: NotebookNode, html: str, imports: list[Import], remarks: list[Remark]) -> None:
+    """Put a check's status and the graders' comments above its report, if there are any."""
     if comment := with_remarks(check_comment(imports), remarks):
         html += _as_plain_text(comment)
     if html:
@@ -115,12 +98,16 @@ def _show_review(cell: NotebookNode, grade: Grade, imports: list[Import], remark
         cell.outputs.insert(0, v4.new_output("display_data", {"text/html": review}))
 
 
+def _withhold_report(cell: NotebookNode, grade: Grade) -> str:
+    """Remove a check's report, and return the HTML that takes its place."""
+    cell.outputs = []
+    return f"<b>{HELD_CHECK}</b> {WITHHELD}" if grade.needs_manual_grade else WITHHELD
+
+
 def _apply_decision(cell: NotebookNode, grade: Grade) -> str:
     """Return the HTML that states a grader's points, and remove the notice that a decided check is held."""
     if grade.manual_score is None:
         return ""
-    if grade.needs_manual_grade:
-        return f"<b>{PROVISIONAL}</b>"
     # The reason for the hold may be the only explanation of a deduction.
     reason = r"<p>Reason for the review:\1</p>" if grade.manual_score < grade.max_score else ""
     for output in cell.outputs:

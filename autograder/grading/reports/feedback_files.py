@@ -1,15 +1,15 @@
-"""Write the files in feedback/ with nbgrader's converter.
+"""Write the files in feedback/ with the settings of nbgrader's converter, for ds101's commands and nbgrader's.
 
 nbgrader deletes a student's folder before it writes the pages, and again after an error or Ctrl-C. Here, a page is
-replaced only when the new one is complete, and files that the instructor added to the folder stay.
+replaced only when the new one is complete, and files that the instructor added to the folder stay. A file that the
+instructor has edited moves to the folder above, so that `nbgrader release_feedback` does not send an outdated page.
 """
 
-from __future__ import annotations
-
-import logging
 import shutil
-from collections.abc import Collection
-from glob import escape, glob
+import warnings
+from collections.abc import Collection, Mapping
+from contextlib import chdir
+from glob import glob
 from pathlib import Path
 from typing import Any
 
@@ -20,20 +20,20 @@ from sqlalchemy.exc import OperationalError
 from traitlets.config import Config
 
 from autograder.grading.assignments.hidden_files import HIDDEN_FOLDER
-from autograder.grading.assignments.source import quiet
+from autograder.grading.assignments.source import log as silent_log
 from autograder.grading.course import Course
-from autograder.grading.folders import TEMPORARY_NAME, FolderError
+from autograder.grading.files.folders import TEMPORARY_NAME, FolderError
+from autograder.grading.files.written_files import WrittenFiles
 from autograder.grading.gradebook.database import database_errors
-from autograder.grading.reports.feedback_comments import CommentFormatter
-from autograder.grading.reports.held_feedback import hide_held_scores
-from autograder.grading.written_files import WrittenFiles
-from ds101.atomic_write import atomic_write
+from autograder.grading.reports.feedback_comments import IS_HELD, CommentFormatter
+from autograder.grading.reports.feedback_status import with_status
+from autograder.grading.submissions.finality import Standing
 
 
 def generate_pages(
-    course: Course, lab: str, only: Collection[str], held: Collection[str]
+    course: Course, lab: str, only: Collection[str], standings: Mapping[str, Standing]
 ) -> tuple[set[Path], dict[str, str]]:
-    """Generate the pages of a lab, for all students or `only` for some. Those of the `held` students get no scores.
+    """Generate the pages of a lab, for all students or `only` for some.
 
     Returns:
         The paths of the new pages, and the error of each student whose notebook could not be converted.
@@ -44,88 +44,107 @@ def generate_pages(
     """
     config = Config(course.config)
     config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
-    silent_log = logging.getLogger("ds101.feedback")
-    silent_log.addHandler(logging.NullHandler())
-    silent_log.propagate = False
     directory = CourseDirectory(config=config, log=silent_log)
-    with quiet(), database_errors(course.db_url):
-        converter = _Generator(coursedir=directory, config=config, log=silent_log)
-        converter.only, converter.pages, converter.errors = only, set(), {}
-        converter.preprocessors = [*converter.preprocessors, CommentFormatter]  # for a course with its own exporter
-        hide_held_scores(converter, {(lab, student) for student in held})
+    with warnings.catch_warnings(action="ignore"), database_errors(course.db_url):
+        writer = PageWriter(GenerateFeedback(coursedir=directory, config=config, log=silent_log))
+        # nbgrader's own search treats folder names as glob patterns, and so misses `ada [she]`.
+        for source in sorted(map(Path, glob(directory.format_path(directory.autograded_directory, "*", lab)))):
+            if not only or source.parent.name in only:
+                writer.write(source, standings.get(source.parent.name, Standing(is_final=False)))
+    return writer.pages, writer.errors
+
+
+class PageWriter:
+    """Writes the feedback folders of graded submissions.
+
+    Attributes:
+        pages: The paths of the new pages.
+        errors: The error of each student whose notebook could not be converted.
+    """
+
+    def __init__(self, converter: Any) -> None:
+        self.pages: set[Path] = set()
+        self.errors: dict[str, str] = {}
+        self._converter, self._directory = converter, converter.coursedir
+        # A course's directory_structure can put the feedback below other folders.
+        every_page = Path(self._directory.format_path(self._directory.feedback_directory, "*", "*"))
+        self._written = WrittenFiles(next(folder for folder in every_page.parents if "*" not in str(folder)))
+        self._exporter = converter.exporter_class(parent=converter, config=converter.config)
+        for preprocessor in (*converter.preprocessors, CommentFormatter):
+            self._exporter.register_preprocessor(preprocessor)
+
+    def write(self, source: Path, standing: Standing) -> None:
+        """Write the feedback for a folder in autograded/. A held grade gets no scores, and a withheld one no page.
+
+        Raises:
+            FolderError: A file cannot be read or written.
+        """
+        student, lab = source.parts[-2:]
+        if student in self._directory.student_id_exclude.split(","):
+            return
+        folder = Path(self._directory.format_path(self._directory.feedback_directory, student, lab))
+        notebooks = sorted(source.glob("[!.]*.ipynb"))
+        self._converter.notebooks = list(map(str, notebooks))  # The hooks receive these.
         try:
-            converter.written = WrittenFiles(course.folder("feedback"))
-            converter.start()
-        except OSError as error:
+            with chdir(self._directory.root):
+                self._converter.run_pre_convert_hook()
+                error = "" if standing.is_withheld else self._convert(notebooks, folder, standing)
+                self._remove_outdated_files(folder, notebooks)
+                if error:
+                    self.errors[student] = error
+                if error or standing.is_withheld:
+                    return
+                self._copy_other_files(source, folder)
+                self._converter.set_permissions(lab, student)
+                self._converter.run_post_convert_hook()
+        except OSError as fault:
             raise FolderError(
-                f"Cannot write the feedback ({error.filename or course.folder('feedback')}: {error.strerror}). "
+                f"Cannot write the feedback ({fault.filename or folder}: {fault.strerror}). "
                 "Free up disk space or check the permissions, and run the same command again."
-            ) from error
-    return converter.pages, converter.errors
+            ) from fault
 
+    def _convert(self, notebooks: list[Path], folder: Path, standing: Standing) -> str:
+        """Write the pages of a submission, and return the error that prevented this, if there was one."""
+        try:
+            for notebook in notebooks:
+                resources = self._converter.init_single_notebook_resources(str(notebook))
+                resources[IS_HELD] = not standing.is_final
+                page, resources = self._exporter.from_filename(str(notebook), resources=resources)
+                if isinstance(page, str):
+                    page = with_status(page, resources, self._converter.config, standing.late_days).encode(
+                        errors="replace"
+                    )
+                files = {**resources.get("outputs", {}), notebook.stem + resources["output_extension"]: page}
+                for name, content in files.items():
+                    self._write(folder, name, content)
+                    self.pages.add(folder / name)
+        except OSError, OperationalError:
+            raise
+        except Exception as error:  # A damaged notebook must not keep the other students from their pages.
+            return str(error).partition("\n")[0] or type(error).__name__
+        return ""
 
-class _Generator(GenerateFeedback):
-    only: Collection[str]
-    pages: set[Path]
-    errors: dict[str, str]
-    written: WrittenFiles
-
-    def init_notebooks(self) -> None:
-        """Find the notebooks. nbgrader treats folder names as glob patterns, and so misses `ada [she]`."""
-        directory = self.coursedir
-        pattern = directory.format_path(directory.autograded_directory, directory.student_id, directory.assignment_id)
-        folders = glob(pattern)
-        folders = [folder for folder in folders if not self.only or Path(folder).parent.name in self.only]
-        self.assignments = {folder: glob(f"{escape(folder)}/*.ipynb") for folder in folders}
-
-    def convert_notebooks(self) -> None:
-        for source, notebooks in sorted(self.assignments.items()):
-            student, lab = Path(source).parts[-2:]
-            if student in self.coursedir.student_id_exclude.split(","):
-                continue
-            self.notebooks = sorted(notebooks)
-            folder = Path(self._format_dest(lab, student))
-            try:
-                self.run_pre_convert_hook()
-                for notebook in self.notebooks:
-                    self.convert_single_notebook(notebook)
-            except (OSError, OperationalError):
-                raise
-            except Exception as error:  # A damaged notebook must not keep the other students from their pages.
-                self.errors[student] = str(error).partition("\n")[0] or type(error).__name__
-            self._remove_outdated_files(folder)
-            if student not in self.errors:
-                self._copy_other_files(Path(source), folder)
-                self.set_permissions(lab, student)
-                self.run_post_convert_hook()
-
-    def write_single_notebook(self, output: str | bytes, resources: Any) -> None:
-        folder = Path(self._format_dest(resources["nbgrader"]["assignment"], resources["nbgrader"]["student"]))
-        page = folder / f"{resources['unique_key']}{resources['output_extension']}"
-        content = output if isinstance(output, bytes) else output.encode(errors="replace")
-        for name, data in {**resources.get("outputs", {}), page.name: content}.items():
-            self._write(folder, name, data)
-            self.pages.add(folder / name)
-
-    def _remove_outdated_files(self, folder: Path) -> None:
+    def _remove_outdated_files(self, folder: Path, notebooks: list[Path]) -> None:
         """Remove the pages that this run did not write, and the copies of an earlier submission's files."""
         shutil.rmtree(folder / HIDDEN_FOLDER, ignore_errors=True)
-        own_pages = {folder / f"{Path(notebook).stem}.html" for notebook in self.notebooks}
+        own_pages = {folder / f"{notebook.stem}.html" for notebook in notebooks}
         for path in sorted(set(folder.rglob("*")) - self.pages, reverse=True):
             if path.is_dir():
                 if not path.is_symlink() and not any(path.iterdir()):
                     path.rmdir()
-            elif path in own_pages or path in self.written:
+            elif path in self._written:
                 path.unlink()
+            elif path in own_pages:
+                self._written.set_aside(path, folder.parent)
 
     def _copy_other_files(self, source: Path, folder: Path) -> None:
-        for path in map(Path, find_all_files(str(source), [*self.coursedir.ignore, "*.ipynb"])):
+        for path in map(Path, find_all_files(str(source), [*self._directory.ignore, "*.ipynb"])):
             name = path.relative_to(source)
             if name.parts[0] != HIDDEN_FOLDER and folder / name not in self.pages:
                 self._write(folder, name, path.read_bytes())
 
     def _write(self, folder: Path, name: Path | str, content: bytes) -> None:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        with atomic_write(folder / name, temporary=folder.with_name(TEMPORARY_NAME)) as temporary:
+        temporary = folder.with_name(TEMPORARY_NAME)
+        with self._written.replacing(folder / name, temporary=temporary, aside=folder.parent):
             temporary.write_bytes(content)
-            self.written.add(temporary)

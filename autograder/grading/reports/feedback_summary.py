@@ -1,7 +1,5 @@
 """Name the tasks in the summary of a feedback page, where nbgrader writes only "Test cell" or "Comment"."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import dataclass
@@ -10,8 +8,6 @@ from typing import Any
 
 from nbconvert.exporters import HTMLExporter
 from nbformat import NotebookNode
-
-from autograder.grading.reports.feedback_comments import CommentFormatter
 
 SUMMARY = re.compile(r'<div id="toc">.*?</div>', re.DOTALL)
 LINK = re.compile(r'<a href="#(?P<target>[^"]*)">(?P<kind>[^<]*)</a>')
@@ -23,14 +19,9 @@ CODE_BLOCK = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 class FeedbackExporter(HTMLExporter):
     """An exporter that changes the summary after rendering, because nbgrader's template has no block for it."""
 
-    _formats_comments = False
-
     def from_notebook_node(  # type: ignore[override]
         self, nb: NotebookNode, resources: dict[str, Any] | None = None, **kwargs: Any
     ) -> tuple[str, dict[str, Any]]:
-        if not self._formats_comments:  # It must follow the preprocessor with which nbgrader adds the comments.
-            self.register_preprocessor(CommentFormatter, enabled=True)
-            self._formats_comments = True
         titles = task_titles(nb)
         page, resources = super().from_notebook_node(nb, resources, **kwargs)
 

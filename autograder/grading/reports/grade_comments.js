@@ -21,8 +21,12 @@ export function toggleParagraph(comment, text) {
   return joinParagraphs(paragraphs.includes(text) ? others : [...others, text]);
 }
 
+function reworded(comment, { earlierWordings }) {
+  return earlierWordings.reduce((text, [earlier, current]) => text.replaceAll(earlier, current), comment);
+}
+
 export function deductionsIn(comment, question) {
-  const lines = linesOf(comment).map(oneLine);
+  const lines = linesOf(reworded(comment, question)).map(oneLine);
   return question.deductions.filter((deduction) => lines.includes(deduction));
 }
 
@@ -40,12 +44,13 @@ export function withoutCompletion(comment, question) {
   if (!isCompletion(comment, question)) {
     return comment;
   }
-  return withoutLines(comment.replace(question.completion, ""), linesOf(question.completionWithRubric));
+  const rest = reworded(comment, question).replace(question.completion, "");
+  return withoutLines(rest, linesOf(question.completionWithRubric));
 }
 
 /** Return what the grader wrote in a comment. */
 export function ownText(comment, question) {
-  return withoutLines(withoutCompletion(comment, question), question.deductions);
+  return withoutLines(withoutCompletion(reworded(comment, question), question), question.deductions);
 }
 
 /** Return the points of an answer that misses `missedCount` items. All items have the same weight. */

@@ -31,13 +31,13 @@ export function formatCsv(rows) {
 
 // Reading
 
-/** Decode a file in one of the encodings that spreadsheets use. */
+/** Decode a file in one of the encodings that spreadsheets use, and return whether that had to be guessed. */
 function decode(bytes) {
   const utf16 = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.slice(0, 2).join()];
   try {
-    return new TextDecoder(utf16 ?? "utf-8", { fatal: true }).decode(bytes);
+    return { text: new TextDecoder(utf16 ?? "utf-8", { fatal: true }).decode(bytes), isGuessed: false };
   } catch {
-    return new TextDecoder("windows-1252").decode(bytes);
+    return { text: new TextDecoder("windows-1252").decode(bytes), isGuessed: true };
   }
 }
 
@@ -86,7 +86,7 @@ function readBackup(cell = "") {
 }
 
 /** Return the backup of a text unless the cell was edited. An encoding may have replaced characters with "?". */
-function restoreText(cell, backup = "") {
+function restoreText(cell, isGuessed, backup = "") {
   const comparable = (text) =>
     text
       .replace(GUARD, "")
@@ -94,23 +94,31 @@ function restoreText(cell, backup = "") {
       .trim()
       .replace(/^[' ]+/, "");
   const [visible, original] = [comparable(cell), comparable(backup)];
-  const masked = (text) => text.replace(/[^ -~]/g, "?");
-  const isSame = visible === original || (visible.includes("?") && masked(visible) === masked(original));
-  return isSame ? backup : cell.replace(GUARD, "").trim();
+  const isKept = (character, i) => character === original[i] || (character === "?" && original[i] > "~");
+  if (visible.length === original.length && visible.split("").every(isKept)) {
+    return backup;
+  }
+  // The next file would be UTF-8, so the import could no longer tell that this text is damaged.
+  const isOnlyIn = (text, other) => [...text].some((character) => character > "~" && !other.includes(character));
+  const mayHaveLost = visible.includes("?") && (isGuessed || /^[ -~]*$/.test(visible));
+  if ((isGuessed && isOnlyIn(visible, original)) || (mayHaveLost && isOnlyIn(original, visible))) {
+    throw new Error(`Its encoding may have changed the text "${visible.slice(0, 40)}". Save it as CSV UTF-8.`);
+  }
+  return cell.replace(GUARD, "").trim();
 }
 
 /** Return the entry that a row holds, in the form in which the page stores it. */
-function entryOf(row) {
+function entryOf(row, isGuessed) {
   const [grader, comment, savedPoints, pointsTime] = readBackup(row.backup);
   const text = row.points.trim().replace(/^'/, "");
   const number = Number(text.replace(",", "."));
   const points = text && Number.isFinite(number) ? String(number) : text;
-  const restoredComment = restoreText(row.comment, comment);
+  const restoredComment = restoreText(row.comment, isGuessed, comment);
   return {
     version: row.version.trim().toLowerCase(),
     points,
     comment: restoredComment,
-    grader: restoreText(row.grader, grader),
+    grader: restoreText(row.grader, isGuessed, grader),
     time: /^\d{4}-.*Z$/.test(row.graded_at ?? "") ? row.graded_at : "",
     pointsTime: points === savedPoints ? pointsTime : "",
     backup: row.backup, // It is saved again as it is, so that the import still recognizes a spreadsheet's corrections.
@@ -124,7 +132,7 @@ export async function readGradeFile(file) {
   if (file.size > MAX_FILE_MEGABYTES * 2 ** 20) {
     throw new Error(`It is larger than ${MAX_FILE_MEGABYTES} MB.`);
   }
-  const rows = readRows(decode(new Uint8Array(await file.arrayBuffer())));
-  const graded = rows.filter((row) => row.points.trim() || row.comment.trim());
-  return graded.map((row) => [row.answer_id.trim().toLowerCase(), entryOf(row)]);
+  const { text, isGuessed } = decode(new Uint8Array(await file.arrayBuffer()));
+  const graded = readRows(text).filter((row) => row.points.trim() || row.comment.trim());
+  return graded.map((row) => [row.answer_id.trim().toLowerCase(), entryOf(row, isGuessed)]);
 }

@@ -5,8 +5,6 @@ ASCII backup of each row's grader and comment. The backup is used unless someone
 holds the points and the time at which they were entered, which show whether a row was corrected in a spreadsheet.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import unicodedata
@@ -19,10 +17,11 @@ from autograder.grading.course import CourseError
 from autograder.grading.gradebook.grader_records import Entry
 from autograder.grading.gradebook.remarks import Remark
 from autograder.grading.gradebook.score_validation import database_text
+from autograder.grading.parsing.spreadsheet import ENCODINGS, FORMULA_SIGN, INVISIBLE, column_key, read_table, read_text
 from autograder.grading.rubrics import without_completion
-from autograder.grading.spreadsheet import FORMULA_SIGN, INVISIBLE, column_key, read_table, read_text
 
 REQUIRED = ("answer_id", "version", "points", "comment", "grader")
+CODE_PAGES = (*(f"cp{number}" for number in range(1250, 1259)), "mac-roman")  # Excel saves plain CSV in these.
 POINTS = re.compile(r"(?:[0-9]+[.,]?[0-9]*|[.,][0-9]+)(?:[eE][-+]?[0-9]{1,3})?")
 # A line whose first cell contains an answer's ID and the comma after it, and so is really a whole row.
 UNSPLIT_ROW = re.compile(r'^"(?:[^"\n]|"")*?\ba-[0-9a-f]{12}(?:"")?,', re.MULTILINE)
@@ -149,9 +148,10 @@ def restore_text(cell: str, backup: str, *, is_unicode: bool) -> str:
     may_be_damaged = not is_unicode or (visible.isascii() and "?" in visible)
     if visible == original or (may_be_damaged and _differs_only_outside_ascii(visible, original)):
         return backup
-    lost = {character for character in original if not character.isascii()} - set(visible)
-    if may_be_damaged and lost and ("?" in visible or not visible.isascii()):
-        raise UnusableRow("its text was edited, and saved in an encoding that lost characters. Save as CSV UTF-8.")
+    # Where the encoding was guessed, only the backup can confirm a character outside ASCII.
+    differs = any(not character.isascii() for character in set(original) ^ set(visible))
+    if may_be_damaged and differs and ("?" in visible or not visible.isascii()):
+        raise UnusableRow("its text was edited, and its encoding may have changed characters. Save as CSV UTF-8.")
     return GUARD.sub("", cell)
 
 
@@ -164,17 +164,24 @@ def _differs_only_outside_ascii(visible: str, original: str) -> bool:
     """Return whether each character was kept or, unless it is ASCII, replaced. Excel replaces an emoji with two."""
     doubled = "".join(character * (2 if ord(character) > 0xFFFF else 1) for character in original)
     return any(
-        all(before == after or not before.isascii() for before, after in zip(candidate, visible, strict=True))
+        len(candidate) == len(visible) and all(map(_may_become, candidate, visible))
         for candidate in (original, doubled)
-        if len(candidate) == len(visible)
     )
+
+
+def _may_become(before: str, after: str) -> bool:
+    """Return whether a character can turn into another by being saved in a code page, as opposed to being edited."""
+    if before == after or before.isascii():
+        return before == after
+    saved = (before.encode(page, "ignore") for page in CODE_PAGES)
+    return after.isascii() or any(after == byte.decode(guess, "ignore") for byte in saved for guess in ENCODINGS)
 
 
 def _read_backup(cell: str) -> _Backup:
     """Return a row as the page saved it, or an empty one if the backup is unusable."""
     try:
         grader, comment, *others = map(str, json.loads(b64decode(cell.removeprefix("b-"))))
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return _Backup()
     return _Backup(grader, comment, *others[:2])
 
@@ -184,5 +191,5 @@ def _read_time(cell: str) -> datetime | None:
     try:
         time = datetime.fromisoformat(cell)
         return time.astimezone(UTC).replace(tzinfo=None) if time.tzinfo else None
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None

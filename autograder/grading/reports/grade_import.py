@@ -1,7 +1,5 @@
 """`ds101 import-grades`: store the grades from the grading page in nbgrader's gradebook, as formgrader would."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -16,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from autograder.grading.assignments.source import open_sources
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.database import now, open_gradebook
 from autograder.grading.gradebook.grader_records import Entry, Import, record_import
 from autograder.grading.gradebook.group_grades import record_shared
@@ -34,7 +32,8 @@ from autograder.grading.reports.grade_merge import Merge, merge_rows
 from autograder.grading.reports.tables import format_points, plain
 from autograder.grading.reports.written_answers import Answer, Question, StoredGrade, read_questions
 from autograder.grading.rubrics import WHOLE_RUBRIC, missed_items, without_completion
-from autograder.grading.submissions.staleness import Stale, stale_students
+from autograder.grading.submissions.finality import Term
+from autograder.grading.submissions.staleness import stale_students
 from ds101.text import counted, join_names
 
 MAX_SHOWN_COMMENT = 60
@@ -164,11 +163,10 @@ def import_grades(
 
 
 def _stale_students(course: Course, lab: str) -> set[str]:
-    """Return the students whose graded notebook no longer matches their submission or the lab's cells."""
+    """Return the students whose graded notebook no longer matches their submission or the instructor's lab."""
     with open_sources(course, lab) as sources, open_gradebook(course) as book:
         by_notebook = [stale_students(source, book) for source in sources]
-    reasons = (Stale.SUBMISSION, Stale.POINTS)
-    return {student for stale in by_notebook for reason in reasons for student in stale.get(reason, ())}
+    return {student for stale in by_notebook for cause in stale if cause.holds for student in stale[cause]}
 
 
 def _plan_rows(
@@ -394,7 +392,7 @@ def _update_feedback(course: Course, lab: str, students: list[str], out: Console
         names = join_names(students) if len(students) <= MAX_SHOWN_NAMES else counted(len(students), "student")
         notice = f"Updating the feedback of {names}. If you have already returned it, return it again."
         out.print(plain(notice), soft_wrap=True)
-        write_pages(course, lab, out, only=students)
+        write_pages(Term(course), lab, out, only=students)
     for student in students:
         with suppress(OSError):  # A marker that stays only causes one more update.
             _outdated_marker(course, lab, student).unlink()

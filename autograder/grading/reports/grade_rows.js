@@ -90,7 +90,7 @@ export function addEntries(entries) {
       storeEntry(answer, withTypedComment(answer, entry));
     } else {
       outcome = "To grade again because their answers have changed";
-      answer.outdatedEntry = entry;
+      answer.outdatedEntries.unshift(entry);
     }
     counts[outcome] = (counts[outcome] ?? 0) + 1;
   }

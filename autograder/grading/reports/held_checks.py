@@ -1,7 +1,5 @@
 """What the grading page shows about a check: the reason, the code, the card and the proposed points."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import partial
@@ -29,7 +27,7 @@ DISPUTED = (
     "This check has an automatic score, but it needs a decision, because its graders disagree or the same score was "
     "corrected in an earlier submission."
 )
-NOT_RECORDED = "This check has no automatic score. Your instructor can get one with `ds101 grade`."
+NOT_RECORDED = "This check has no automatic score. `ds101 grade` computes one."
 FLAGGED_AGAIN = (
     "The grade of {:g} that was entered earlier needs a new decision, because the submission or its automatic grade "
     "has changed, or a group member has another grade."

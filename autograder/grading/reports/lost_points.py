@@ -1,14 +1,9 @@
 """Group a class by where it lost points: at a step, a property or a rubric item."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import NamedTuple
 
-from nbgrader.api import SubmittedAssignment
-
-from autograder.grading.gradebook.database import RecordedGrade, RecordedSubmission
+from autograder.grading.gradebook.database import RecordedGrade
 from autograder.grading.reports.written_answers import Question, StoredGrade
 from autograder.grading.rubrics import is_completion, missed_items
 from ds101.errors import Mistake
@@ -38,19 +33,6 @@ class Losses(NamedTuple):
     total: int  # the number of submissions, or of answers that were read
     topics: list[tuple[Cause, list[str]]]
     others: list[tuple[Cause, list[str]]]
-
-
-def reviewed_grades(submission: SubmittedAssignment, recorded: RecordedSubmission) -> list[RecordedGrade]:
-    """Return a submission's automatic grades, with the points that a grader has entered for this version of it."""
-    grades = dict(recorded.grades)
-    for notebook in submission.notebooks:
-        for row in notebook.grades:
-            is_undecided = row.manual_score is None and row.needs_manual_grade  # as when its graders disagree
-            is_decided = row.manual_score is not None and not row.needs_manual_grade
-            if is_undecided or is_decided:
-                for name in grades.keys() & {row.name, f"{notebook.name}/{row.name}"}:
-                    grades[name] = replace(grades[name], points=row.manual_score)
-    return list(grades.values())
 
 
 def losses_by_task(grades: Mapping[str, list[RecordedGrade]]) -> list[Losses]:

@@ -1,20 +1,18 @@
 """Helpers for the instructor's HTML pages: render a template, and read a class's graded notebooks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 
 from jinja2 import Environment, FileSystemLoader
 
-from autograder.grading.folders import replacing
+from autograder.grading.files.folders import replacing
 
 
 def write_page(template: str, path: Path, **values: Any) -> Path:
     """Render a template to `path`, and return the path.
 
     Raises:
-        FolderError: The file cannot be written, or must not be replaced.
+        FolderError: The file cannot be written.
     """
     environment = Environment(loader=FileSystemLoader(Path(__file__).parent), autoescape=True)
     page = environment.get_template(template).render(values)

@@ -4,8 +4,6 @@ Code is compared as in `similarity.py`, but only after the usual disguises have 
 statements without an effect, and the order of the definitions.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re
@@ -94,14 +92,13 @@ def _definitions(cells: Iterable[str]) -> Iterator[set[int]]:
 def _undisguised(code: str) -> list[str]:
     """Return a cell's definitions and then its other statements in a normal form. Invalid code stays as it is."""
     try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
+        with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(code)
         _Simplifier(tree).visit(tree)
         definitions = [node for node in tree.body if isinstance(node, ast.ClassDef | ast.FunctionDef)]
         others = [ast.unparse(node) for node in tree.body if node not in definitions]
         return [*map(ast.unparse, definitions), "\n".join(others)]
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return [code]
 
 

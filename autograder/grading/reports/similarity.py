@@ -4,8 +4,6 @@ A solution is reduced to its token n-grams, with all names and literals made equ
 N-grams that many students share are deliberately kept: discarding them would hide exactly the largest groups.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping

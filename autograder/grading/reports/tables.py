@@ -1,7 +1,5 @@
 """The tables that `ds101 grade` prints at the end of a run."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -27,10 +25,10 @@ def with_review(recorded: RecordedSubmission, review: Review) -> RecordedSubmiss
     """Return a result as the table shows it, with a grader's decisions in place of the holds and automatic scores."""
     grades = dict(recorded.grades)
     for name, grade in recorded.grades.items():
-        if name in review.decided:
+        if review.get(name) is not None:
             note = REVIEWED if grade.points is None else f"{REVIEWED} The automatic score is {grade.points:g}."
-            grades[name] = replace(grade, points=review.decided[name], reason="", notes=(note,))
-        elif name in review.waiting and grade.points is not None:
+            grades[name] = replace(grade, points=review[name], reason="", notes=(note,))
+        elif name in review and grade.points is not None:
             note = f"{REVIEW_AGAIN} The automatic score is {grade.points:g}."
             grades[name] = replace(grade, points=None, notes=(*grade.notes, note))
     return replace(recorded, grades=grades)

@@ -1,7 +1,5 @@
 """Read a lab's written answers and held checks, for the grading page and for the import of its grades."""
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib
@@ -10,17 +8,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from hashlib import sha256
 from html import unescape
-from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
 import nbformat
 from nbformat import NotebookNode
-from nbgrader.api import Assignment, Student, SubmittedAssignment, SubmittedNotebook
-from sqlalchemy import select
-from sqlalchemy.orm import selectinload
+from nbgrader.api import Student, SubmittedAssignment
 
-from autograder.grading.assignments.edits import compare, is_written, name_of
+from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.point_overrides import set_points
 from autograder.grading.assignments.point_settings import overrides_of
 from autograder.grading.assignments.questions import is_autograded
@@ -36,12 +31,14 @@ from autograder.grading.gradebook.grader_records import (
     imports_of,
     submission_numbers,
 )
-from autograder.grading.gradebook.groups import read_partners
-from autograder.grading.gradebook.nbgrader_scores import NO_RESPONSE
+from autograder.grading.gradebook.group_grades import share_grades
+from autograder.grading.gradebook.groups import Partners, read_partners
+from autograder.grading.gradebook.nbgrader_scores import NO_RESPONSE, submissions_with_grades
 from autograder.grading.gradebook.remarks import ImportedRemark, read_remarks
 from autograder.grading.graded_notebooks import graded_notebooks
-from autograder.grading.names import name_key
+from autograder.grading.parsing.names import name_key
 from autograder.grading.rubrics import mark_scheme_items
+from autograder.grading.submissions.answer_cells import answer_cells, answer_content
 from autograder.grading.submissions.prepare import EDITED_LOCKED_CELL
 from autograder.notebooks.sanitize import HARMLESS
 
@@ -73,6 +70,7 @@ class StoredGrade(NamedTuple):
     recorded: RecordedGrade | None = None  # the judge's result, if this is a check
     notes: tuple[str, ...] = ()  # the autograder's notes on the whole notebook
     remarks: tuple[ImportedRemark, ...] = ()
+    was_run: bool = True
 
 
 class Submitter(NamedTuple):
@@ -176,7 +174,9 @@ def read_questions(course: Course, lab: str, *, everything: bool = False) -> tup
     Raises:
         CourseError: The lab has no grades yet.
     """
-    submitters, partners = _read_submitters(course, lab), read_partners(course, lab)
+    share_grades(course, lab)  # An edit in formgrader reaches only one member's row.
+    partners = read_partners(course, lab)
+    submitters = _read_submitters(course, lab, partners)
     if not submitters:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     all_questions: list[Question] = []
@@ -200,7 +200,7 @@ def read_questions(course: Course, lab: str, *, everything: bool = False) -> tup
                     cells = notebook.cells
                     version = _check_version(question, cells, submitter, grade)
                 else:
-                    cells = _work(notebook, cell_name, released, is_task=question.is_task)
+                    cells = answer_cells(notebook, cell_name, released, is_task=question.is_task)
                     version = _version(question, cells, submitter)
                 key = (partners.get(student, student), cell_name, version)
                 if key not in answers:
@@ -296,20 +296,6 @@ def _mark_scheme(cell: NotebookNode, markers: tuple[Markers, ...]) -> str:
     return "\n".join(lines).strip()
 
 
-def _work(notebook: NotebookNode, name: str, released: NotebookNode, *, is_task: bool) -> list[NotebookNode]:
-    """Return a written answer cell, or what a student typed into a task cell and added directly below it."""
-    index = next((index for index, cell in enumerate(notebook.cells) if name_of(cell) == name), None)
-    if index is None:
-        return []
-    if not is_task:
-        placeholder = next((cell for cell in released.cells if name_of(cell) == name), None)
-        cell = notebook.cells[index]
-        return [cell] if placeholder is None or is_written(cell, placeholder) else []
-    typed = [cell for cell in notebook.cells[:index][-1:] if cell.source.startswith(EDITED_LOCKED_CELL)]
-    added = takewhile(lambda cell: not compare(cell, released).from_lab, notebook.cells[index + 1 :])
-    return [*typed, *(cell for cell in added if cell.source.strip() and not cell.source.startswith(EDITED_LOCKED_CELL))]
-
-
 def _is_attempt(cells: list[NotebookNode], original: str) -> bool:
     """Return whether these cells say anything that the released cell did not."""
     contents = (_essence(cell.source.removeprefix(EDITED_LOCKED_CELL)) for cell in cells)
@@ -332,7 +318,7 @@ def _check_version(question: Question, cells: list[NotebookNode], submitter: Sub
 
 def _version(question: Question, cells: list[NotebookNode], submitter: Submitter) -> str:
     """Return a hash of what a grade is based on. Without cells, the answer may be anywhere in the submission."""
-    content = [[cell.source, cell.get("attachments", {})] for cell in cells] or submitter.digest
+    content = answer_content(cells) or submitter.digest
     return _hash(question, content)
 
 
@@ -341,8 +327,7 @@ def _hash(question: Question, content: object) -> str:
     return f"v-{sha256(text.encode()).hexdigest()[:ID_DIGITS]}"
 
 
-def _read_submitters(course: Course, lab: str) -> dict[str, Submitter]:
-    partners = read_partners(course, lab)
+def _read_submitters(course: Course, lab: str, partners: Partners) -> dict[str, Submitter]:
     with open_gradebook(course) as book:
         digests = {student: recorded.digest for student, recorded in book.graded(lab).items()}
         results = {
@@ -351,11 +336,7 @@ def _read_submitters(course: Course, lab: str) -> dict[str, Submitter]:
             for student, recorded in (book.graded(f"{lab}/{name}") or book.graded(lab)).items()
         }
         with book.transaction() as session:
-            # These tables have no index by notebook, so a query for each student would take quadratic time.
-            notebooks = selectinload(SubmittedAssignment.notebooks)
-            rows = notebooks.options(selectinload(SubmittedNotebook.grades), selectinload(SubmittedNotebook.comments))
-            query = select(SubmittedAssignment).join(Assignment).where(Assignment.name == lab)
-            submissions = session.scalars(query.options(rows, selectinload(SubmittedAssignment.student))).all()
+            submissions = submissions_with_grades(session, lab)
             numbers = submission_numbers(session, submissions, partners)
             imports = imports_of(session, lab)
             remarks = read_remarks(session)
@@ -396,6 +377,7 @@ def _stored_grades(
                 automatic=grade.auto_score,
                 recorded=result.grades.get(grade.name),
                 notes=result.notes,
+                was_run=not result.refused,
                 remarks=tuple(remarks.get(grade.id, ())),
             )
             yield (notebook.name, grade.name), stored

@@ -4,10 +4,14 @@
 - work.py                 decides whether two submissions contain the same work
 - attempts.py             finds out when each attempt in nbgrader's exchange was made
 - time_record.py          records where a submission's time comes from
+- lms_times.py            derives the times of an LMS's submissions from what was observed
+- time_pairing.py         decides which time belongs to which files
 - history.py              records a submission's earlier versions, and which one counts
 - best_version.py         ranks the versions, and holds a grade that may be for the wrong one
 - time_holds.py           holds the grades whose late penalty is in doubt
-- late_uploads.py         decides which late Canvas uploads need a submission time
+- hold_warnings.py        warns about those holds
+- late_days.py            keeps the accounts of free late days
+- late_uploads.py         finds out how late a version without a certain time may be
 - safe_files.py           reads untrusted folders
 - repository_files.py     finds a lab's files in a copy of the whole student bundle
 - notebook_matching.py    matches submitted files to the notebooks of a lab that has several
@@ -17,12 +21,13 @@
 - saved_run.py            compares grades with the Python, the release and the points that a notebook has saved
 - recovery.py             finds code that is in the wrong cell
 - written.py              finds written answers that are in the wrong cell
+- answer_cells.py         finds and hashes the cells of a written answer
 - prepare.py              turns a submission into a job, or refuses it with a reason
 - record.py               saves each result in one transaction
 - sinks.py                stages the results of a regrade until they are confirmed
 - staleness.py            detects grades that are out of date
 - lab_edits.py            tells an instructor's edit of a lab from an upgrade
-- finality.py             decides whether a grade may be published
+- finality.py             computes each grade and its holds
 - versions.py             compares the versions of the checks in notebooks and grades
 - older_checks.py         finds the grades that change only when the instructor asks for a regrade
 - moving.py               moves files and grades from one student to another

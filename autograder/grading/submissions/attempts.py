@@ -4,8 +4,6 @@ A student owns their attempts, so they can change the folder's name, `timestamp.
 notebook. Each such change sets an inode's change time (ctime) to the present, and no user can set that time back.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

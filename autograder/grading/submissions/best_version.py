@@ -4,77 +4,101 @@ A version is ranked by the most that it can earn. If an undecided check or an un
 grade is therefore held until the instructor has settled that.
 """
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import datetime
+from functools import partial
 from typing import NamedTuple
 
-from nbgrader.api import Grade, SubmittedAssignment, SubmittedNotebook
+from msgspec.structs import replace
+from nbgrader.api import SubmittedAssignment, SubmittedNotebook
 from sqlalchemy.orm import object_session
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS
 from autograder.grading.course import Course, short_name
-from autograder.grading.gradebook.database import GRADES, now, of_lab
+from autograder.grading.gradebook.database import read_results
 from autograder.grading.gradebook.deadlines import Deadlines
-from autograder.grading.gradebook.identity import CollectionTime, Directory
-from autograder.grading.gradebook.late_penalty import percent_deducted
+from autograder.grading.gradebook.identity import Directory
+from autograder.grading.gradebook.judgments import Judgment, judgment_of
+from autograder.grading.gradebook.late_penalty import Charge, charge, days_late
 from autograder.grading.gradebook.nbgrader_penalties import plugin_penalty
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.gradebook.submission_times import first_graded, time_under
 from autograder.grading.submissions.history import LATEST, History, Score, read_history, version_folder
+from autograder.grading.submissions.late_days import unsettled_reason
+from autograder.grading.submissions.late_uploads import time_range
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
-from autograder.grading.submissions.time_record import is_overridden, read_record
+
+
+class Value(NamedTuple):
+    """What a version is worth to a student or a group. The fields are compared in order."""
+
+    points: float  # the most that it can earn after its penalty
+    days: int  # the free late days that it spends, as a negative number
+    kept_share: float  # The penalty also applies to written answers, which are not in `points`.
 
 
 class Rank(NamedTuple):
     """The standing of a version. The fields are compared in order, so the later ones break ties."""
 
-    points: float  # the most that it can earn after its penalty
-    has_time: bool  # whether its penalty is certain
-    kept_share: float  # The penalty also applies to written answers, which are not in `points`.
+    value: Value  # with the earliest time that it may have, and the most free late days that may be left
     earned: float
+    last_copy: int  # the position of the latest version that has the same work
+    has_time: bool  # whether its penalty is certain, which only decides between copies of the same work
     position: int
+    least_value: Value  # with the fewest free late days instead; this never decides
 
 
 def rank_versions(
     directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment, history: History
 ) -> dict[str, Rank]:
     """Return the rank of each version. All but the one that counts must have been scored."""
+    course, lab, student = directory.course, submission.assignment.name, submission.student_id
     ranks = {}
+    shown = recorded_scores(directory, submission)
+    works = {name: work_of(course, student, lab, name) for name in history.versions}
+    last_copies = {work: position for position, work in enumerate(works.values())}
+    # Members who submitted different files each keep their own.
+    members = [name for name in deadlines.account(student).group if work_of(course, name, lab, LATEST) == works[LATEST]]
     for position, (name, version) in enumerate(history.versions.items()):
-        scores = recorded_scores(directory, submission) if name == history.counted else version.scores
+        scores = shown if name == history.counted else version.scores
+        scores = {
+            notebook.name: _with_decisions(directory, notebook, scores[notebook.name], shown[notebook.name])
+            for notebook in submission.notebooks
+            if notebook.name in scores
+        }
         possible = {notebook: score.earned + score.undecided for notebook, score in scores.items()}
-        earliest, latest = _time_range(directory, deadlines, submission, history, name)
-        points, share = _after_penalty(directory.course, deadlines, submission, possible, earliest)
-        has_time = (points, share) == _after_penalty(directory.course, deadlines, submission, possible, latest)
-        ranks[name] = Rank(round(points, 2), has_time, share, sum(score.earned for score in scores.values()), position)
+        earliest, latest = time_range(directory, deadlines.rule(lab, student), lab, student, name, submission)
+        value = partial(_value, course, deadlines, submission, members or [student], possible)
+        most = value(earliest, max)
+        earned = sum(score.earned for score in scores.values())
+        has_time = most == value(latest, max)
+        ranks[name] = Rank(most, earned, last_copies[works[name]], has_time, position, value(earliest, min))
     return ranks
 
 
 def recorded_scores(directory: Directory, submission: SubmittedAssignment) -> dict[str, Score]:
-    """Return the scores of the version in the gradebook, by notebook. A grader's correction of a check counts."""
-    lab = submission.assignment.name
-    query = GRADES.select().where(of_lab(GRADES, lab), GRADES.c.student == submission.student_id)
-    checks = {(row.lab, row.grade_id) for row in directory.session.execute(query)}
-
-    def score(notebook: SubmittedNotebook) -> Score:
-        keys = (lab, f"{lab}/{notebook.name}")
-        grades: list[Grade] = [grade for grade in notebook.grades if any((key, grade.name) in checks for key in keys)]
-        decided = [grade for grade in grades if not grade.needs_manual_grade]
-        undecided = [grade for grade in grades if grade.needs_manual_grade]
-        return Score("", sum(grade.score for grade in decided), sum(grade.max_score for grade in undecided))
-
-    return {notebook.name: score(notebook) for notebook in submission.notebooks}
+    """Return the automatic scores of the version in the gradebook, by notebook."""
+    lab, student, connection = submission.assignment.name, submission.student_id, directory.session.connection()
+    scores = {}
+    for notebook in submission.notebooks:
+        results = read_results(connection, f"{lab}/{notebook.name}", student) or read_results(connection, lab, student)
+        digest, checks = (results[student].digest, results[student].grades) if results else ("", {})
+        automatic = {grade.name: grade.auto_score for grade in notebook.grades if grade.name in checks}
+        scores[notebook.name] = Score("", digest, automatic)
+    return scores
 
 
-def version_doubts(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
-    """Return the reason for each of a lab's grades that may be for the wrong version, by student."""
-    return {
-        submission.student_id: doubt
-        for submission in submissions_of(directory.session, lab)
-        if (doubt := _doubt(directory, deadlines, submission))
-    }
+def _with_decisions(directory: Directory, notebook: SubmittedNotebook, score: Score, shown: Score) -> Score:
+    """Add up a version's checks, with what people have decided about that very version."""
+    if not score.checks:
+        return score
+    is_shown = score.digest == shown.digest  # Two versions can be the same work.
+    earned = undecided = 0.0
+    for grade in (grade for grade in notebook.grades if grade.name in score.checks):
+        judgment = Judgment.shown(grade) if is_shown else judgment_of(directory.session, grade, score.digest)
+        points = judgment.score(score.checks[grade.name], grade.max_score)
+        if points is None:
+            undecided += grade.max_score
+        else:
+            earned += points
+    return replace(score, earned=earned, undecided=undecided)
 
 
 def work_of(course: Course, student: str, lab: str, name: str) -> str:
@@ -85,7 +109,8 @@ def work_of(course: Course, student: str, lab: str, name: str) -> str:
     return submitted.digest
 
 
-def _doubt(directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment) -> str:
+def version_doubt(directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment) -> str:
+    """Return why a grade may be for the wrong version, or an empty string."""
     course, lab, student = directory.course, submission.assignment.name, submission.student_id
     history, command = read_history(course, student, lab), f"`ds101 grade {short_name(lab)}`"
     outdated = f"Another of this student's submissions may count. Run {command}."
@@ -99,48 +124,36 @@ def _doubt(directory: Directory, deadlines: Deadlines, submission: SubmittedAssi
     if not ranks[best].has_time:
         path = (version_folder(course, student, best) / lab / TIMESTAMP).relative_to(course.root)
         return f"The best submission has no certain time. Write the time to {path}, and run {command}."
+    at_least = ranks[best]._replace(value=ranks[best].least_value)
+    if any(rank > at_least and rank.last_copy != at_least.last_copy for rank in ranks.values()):
+        return unsettled_reason(deadlines, deadlines.account(student).group or [student])
     return "" if best == history.counted else outdated
 
 
-def _time_range(
-    directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment, history: History, name: str
-) -> tuple[datetime | None, datetime | None]:
-    """Return the earliest and the latest time at which a version may have been submitted. None is on time."""
-    course, lab, student = directory.course, submission.assignment.name, submission.student_id
-    folder = version_folder(course, student, name)
-    text = read_submission(folder.parent, folder.name, lab, [], course.labs()).timestamp
-    moment = time_under(deadlines.rule(lab, student), text)
-    if moment:
-        record = read_record(folder / lab)
-        is_claimed = record and record.claimed and not is_overridden(folder / lab, record)
-        return (record.claimed if record and is_claimed else moment), moment
-    version = history.versions[name]
-    is_on_time, bounds = version.is_on_time, [now(), version.seen]
-    if name == history.counted:
-        bounds.append(first_graded(directory.session, submission))
-    for upload in directory.uploads if name == LATEST else ():
-        if upload.lab == lab and student in upload.owners:
-            is_on_time = upload.system in (CANVAS, ANONYMOUS) and not upload.late
-            collected = directory.session.get(
-                CollectionTime, (lab, upload.number, upload.attachment, upload.fingerprint)
-            )
-            bounds.append(collected.time if collected else None)
-    return None, None if is_on_time else min(filter(None, bounds))
-
-
-def _after_penalty(
+def _value(
     course: Course,
     deadlines: Deadlines,
     submission: SubmittedAssignment,
+    members: list[str],
     points: Mapping[str, float],
     moment: datetime | None,
-) -> tuple[float, float]:
-    """Return what would remain of these points by notebook, and of a full score, for a submission at this time."""
-    lab, student, total = submission.assignment.name, submission.student_id, sum(points.values())
-    if not deadlines.leaves_to_nbgrader(lab, student):
-        rule = deadlines.rule(lab, student)
-        share = 1 - percent_deducted(rule, moment) / 100 if rule else 1.0
-        return total * share, share
+    choose_balance: Callable[[frozenset[int]], int],
+) -> Value:
+    """Return the total value of these points by notebook, for a submission at this time."""
+    lab = submission.assignment.name
+    if deadlines.leaves_to_nbgrader(lab, submission.student_id):
+        return _value_under_plugin(course, submission, points, moment)
+    charges = []
+    for member in members:
+        rule, balance = deadlines.rule(lab, member), choose_balance(deadlines.account(member).balances)
+        charges.append(charge(rule, days_late(rule, moment), balance) if rule else Charge())
+    share = sum(1 - each.percent / 100 for each in charges)
+    return Value(round(sum(points.values()) * share, 2), -sum(each.days for each in charges), round(share, 9))
+
+
+def _value_under_plugin(
+    course: Course, submission: SubmittedAssignment, points: Mapping[str, float], moment: datetime | None
+) -> Value:
     session = object_session(submission)
     assert session is not None
 
@@ -152,6 +165,7 @@ def _after_penalty(
     trial = session.begin_nested()  # A plugin reads the time from the gradebook.
     try:
         submission.timestamp = moment
-        return total - deducted(points), 1 - deducted(maximum) / (sum(maximum.values()) or 1)
+        share = 1 - deducted(maximum) / (sum(maximum.values()) or 1)
+        return Value(round(sum(points.values()) - deducted(points), 2), 0, share)
     finally:
         trial.rollback()

@@ -1,7 +1,5 @@
 """Recognize the locked cells that differ from the lab only because they come from an earlier release of it."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 

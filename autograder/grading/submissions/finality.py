@@ -1,41 +1,66 @@
-"""Decide whether a grade is final. Every route that publishes grades or feedback asks here."""
-
-from __future__ import annotations
+"""Compute a lab's grades and their holds. Every route that publishes grades or feedback takes them from here."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
+from itertools import takewhile
 from typing import NamedTuple
 
-from nbgrader.api import SubmittedAssignment
+from nbgrader.api import Grade, SubmittedAssignment, SubmittedNotebook
 
 from autograder.grading.assignments.edited_sources import unbuilt_edit
 from autograder.grading.assignments.source import open_sources
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import Gradebook, RecordedSubmission, open_gradebook
-from autograder.grading.gradebook.extensions import matched_deadlines
+from autograder.grading.gradebook.deadlines import WITHHELD, Account, Deadlines
+from autograder.grading.gradebook.extensions import student_deadlines
+from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, open_directory
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.submissions.late_uploads import late_without_time
-from autograder.grading.submissions.staleness import HOLDING, stale_students
-from autograder.grading.submissions.submission_files import TIMESTAMP, submissions
-from autograder.grading.submissions.time_holds import doubtful_times, penalty_holds
+from autograder.grading.gradebook.late_penalty import charge, days_late, raw_score, set_penalty
+from autograder.grading.gradebook.nbgrader_penalties import refresh_plugin_penalty
+from autograder.grading.gradebook.nbgrader_scores import submissions_with_grades
+from autograder.grading.gradebook.reviews import reviewed_grades
+from autograder.grading.submissions.group_copies import outdated_copies
+from autograder.grading.submissions.history import read_history
+from autograder.grading.submissions.late_days import (
+    Usage,
+    doubtful_lateness,
+    spend,
+    spending_order,
+    unsettled_reason,
+    usage_of,
+    with_accounts,
+)
+from autograder.grading.submissions.staleness import stale_students
+from autograder.grading.submissions.submission_files import submissions
+from autograder.grading.submissions.time_holds import penalty_holds
 from ds101 import __version__
 
 UNGRADED = "The current submission has not been graded. Run ds101 grade."
 NOT_REVIEWED = "Manual grading is not finished. Use `ds101 answers` to finish it."
-LATE_WITHOUT_TIME = f"Canvas marked the submission late, but its time is unknown. Add {TIMESTAMP} and run ds101 grade."
 
 
-class Finality(NamedTuple):
-    """Whether a grade may be published.
+class Standing(NamedTuple):
+    """A student's grade for a lab, and whether it may be published.
 
     Attributes:
         is_final: False if the grade is held.
         reason: What is in doubt, and how to settle it. This is empty if only written answers wait for a grader.
+        raw: The points before the penalty, or None if no submission has been graded.
+        late_days: The free late days, or None if the course has none.
+        is_withheld: Whether the instructor keeps the grade and the feedback from the student, even if they are final.
     """
 
     is_final: bool
     reason: str = ""
+    raw: float | None = None
+    penalty: float = 0.0
+    maximum: float = 0.0
+    late_days: Usage | None = None
+    is_withheld: bool = False
+
+    @property
+    def final(self) -> float:
+        return max(0.0, (self.raw or 0.0) - self.penalty)
 
     @property
     def explanation(self) -> str:
@@ -43,26 +68,132 @@ class Finality(NamedTuple):
         return self.reason or NOT_REVIEWED
 
 
-def finality(course: Course, lab: str) -> dict[str, Finality]:
-    """Return whether the grade is final for every student who has a submission to a lab, graded or not.
+class LabResults(NamedTuple):
+    """Everything that is computed for one lab."""
 
-    This opens the gradebook, so it cannot be called during a transaction.
+    standings: dict[str, Standing]
+    accounts: Mapping[str, Account]  # the free late days that are left after the lab
+    problems: list[str]  # about each group whose members' grades cannot be made equal
+
+
+class Term:
+    """The grades of a course at one moment. Each lab is computed once, because later labs depend on its late days.
+
+    nbgrader's rows receive the resulting penalties and each group's entries, because its pages show them. No recorded
+    fact changes. The methods open the gradebook, so they cannot be called during a transaction.
     """
+
+    def __init__(self, course: Course) -> None:
+        self.course = course
+        with open_gradebook(course) as book:
+            self.rules = student_deadlines(book)
+        self._results: dict[str, LabResults] = {}
+
+    def grades(self, lab: str, report: Callable[[str], object] = lambda _: None) -> dict[str, Standing]:
+        """Return the standing of every student who has a submission, graded or not, and `report` the problems."""
+        results = self._results_of(lab)
+        for problem in results.problems:
+            report(problem)
+        return results.standings
+
+    def deadlines(self, lab: str) -> Deadlines:
+        """Return the deadlines, with the free late days that the earlier labs have left for this one."""
+        self.rules.rule(lab, "")  # An unclear row is refused even if it concerns no submission.
+        if not self.course.late_days:
+            return self.rules
+        left: Mapping[str, Account] = {}
+        for earlier in takewhile(lambda name: name != lab, spending_order(self.rules)):
+            left = self._results_of(earlier).accounts
+        with open_directory(self.course) as directory:
+            return with_accounts(directory, self.rules, lab, left)
+
+    def _results_of(self, lab: str) -> LabResults:
+        if lab not in self._results:
+            self._results[lab] = _lab_results(self.course, self.deadlines(lab), lab)
+        return self._results[lab]
+
+
+def _lab_results(course: Course, deadlines: Deadlines, lab: str) -> LabResults:
+    problems = share_grades(course, lab)
     doubts: dict[str, list[str]] = defaultdict(list)
     with open_gradebook(course) as book:
         recorded = book.graded(lab)
         for student, doubt in _stale_work(book, lab, recorded):
             doubts[student].append(doubt)
-    results = dict.fromkeys(submissions(course.folder("submitted"), lab), Finality(False, UNGRADED))
+    stale = set(doubts)
+    standings = dict.fromkeys(submissions(course.folder("submitted"), lab, course.labs()), Standing(False, UNGRADED))
+    unsettled: dict[str, SubmittedAssignment | None] = dict.fromkeys(standings)
+    lateness: dict[str, Collection[int]] = {}
     with open_directory(course) as directory:
-        for student, doubt in _penalty_doubts(directory, lab).items():
+        graded = submissions_with_grades(directory.session, lab)
+        for student, doubt in penalty_holds(directory, deadlines, lab).items():
             doubts[student].append(doubt)
-        for submission in submissions_of(directory.session, lab):
-            student = submission.student_id
+        for student in outdated_copies(directory, lab):
+            doubts[student].append(UNGRADED)
+            stale.add(student)
+        for submission in graded:
+            student, notebooks = submission.student_id, submission.notebooks
+            grades = [grade for notebook in notebooks for grade in notebook.grades]
             checks = _held_checks(submission, recorded[student]) if student in recorded else []
-            is_final = not (doubts[student] or submission.needs_manual_grade)
-            results[student] = Finality(is_final, " ".join(dict.fromkeys([*doubts[student], *checks])))
-    return results
+            raw, rule = sum(map(raw_score, notebooks)), deadlines.rule(lab, student)
+            days = days_late(rule, submission.timestamp) if rule else 0
+            automatic = [grade for grade in grades if student in recorded and grade.name in recorded[student].grades]
+            is_in_doubt = doubts[student] or _may_switch(course, submission, automatic, checks)
+            if is_in_doubt and (student in stale or not _is_certain_zero(course, submission, raw, grades)):
+                unsettled[student] = None if student in stale else submission
+            else:
+                unsettled.pop(student, None)
+                lateness[student] = _days_that_count(days, raw, grades)
+            if rule and raw > 0 and len({charge(rule, days, each) for each in deadlines.account(student).balances}) > 1:
+                doubts[student].append(unsettled_reason(deadlines, [student]))
+            standings[student] = Standing(
+                is_final=not (doubts[student] or any(grade.needs_manual_grade for grade in grades)),
+                reason=" ".join(dict.fromkeys([*doubts[student], *checks])),
+                raw=raw,
+                penalty=sum(_penalty(directory, deadlines, lab, notebook) for notebook in notebooks),
+                maximum=float(submission.max_score or 0.0),
+            )
+        left = {}
+        if course.late_days:
+            lateness |= doubtful_lateness(directory, deadlines, lab, unsettled)
+            left = spend(directory, deadlines, lab, lateness)
+    withheld = deadlines.students_with(WITHHELD, lab)
+    for student, standing in standings.items():
+        usage = usage_of(deadlines, lab, student, lateness.get(student, {0}), left[student]) if left else None
+        standings[student] = standing._replace(late_days=usage, is_withheld=student in withheld)
+    return LabResults(standings, left, problems)
+
+
+def _may_switch(course: Course, submission: SubmittedAssignment, checks: list[Grade], held_checks: list[str]) -> bool:
+    """Return whether a grader's next decision could make another version count. Written answers never do."""
+    is_reconsidered = any(grade.needs_manual_grade and grade.manual_score is not None for grade in checks)
+    return course.counts_best and bool(held_checks or is_reconsidered) and _has_versions(course, submission)
+
+
+def _is_certain_zero(course: Course, submission: SubmittedAssignment, raw: float, grades: list[Grade]) -> bool:
+    """Return whether current work earns nothing, so that it uses no late days whatever its time."""
+    return raw <= 0 and not any(grade.needs_manual_grade for grade in grades) and not _has_versions(course, submission)
+
+
+def _has_versions(course: Course, submission: SubmittedAssignment) -> bool:
+    return len(read_history(course, submission.student_id, submission.assignment.name).versions) > 1
+
+
+def _days_that_count(days: int, raw: float, grades: list[Grade]) -> set[int]:
+    """Return the lateness for which free days may be spent. Work that earns nothing has no penalty to lower."""
+    decided = [grade for grade in grades if not grade.needs_manual_grade]
+    if len(decided) == len(grades):
+        return {days if raw > 0 else 0}
+    return {days} if any(grade.score > 0 for grade in decided) else {0, days}
+
+
+def _penalty(directory: Directory, deadlines: Deadlines, lab: str, notebook: SubmittedNotebook) -> float:
+    student = notebook.assignment.student_id
+    if deadlines.leaves_to_nbgrader(lab, student):
+        refresh_plugin_penalty(directory.session, directory.course, notebook)
+    else:
+        set_penalty(notebook, deadlines.rule(lab, student), min(deadlines.account(student).balances))
+    return notebook.late_submission_penalty or 0.0
 
 
 def _stale_work(book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmission]) -> Iterator[tuple[str, str]]:
@@ -78,7 +209,7 @@ def _stale_work(book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmis
             for source in sources:
                 yield from ((student, UNGRADED) for student in recorded.keys() - book.graded(source.key).keys())
                 for cause, students in stale_students(source, book).items():
-                    if cause in HOLDING:
+                    if cause.holds:
                         reason = f"The grade is stale: {cause.advice(source)}"
                         yield from ((student, reason) for student in students if student not in ungraded)
     except CourseError as error:
@@ -91,18 +222,8 @@ def _stale_work(book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmis
                 yield student, reason
 
 
-def _penalty_doubts(directory: Directory, lab: str) -> dict[str, str]:
-    deadlines = matched_deadlines(directory.course, directory.session)
-    doubts = penalty_holds(directory, deadlines, lab, doubtful_times(directory, deadlines, lab))
-    return doubts | dict.fromkeys(late_without_time(directory, lab), LATE_WITHOUT_TIME)
-
-
 def _held_checks(submission: SubmittedAssignment, recorded: RecordedSubmission) -> list[str]:
     """Return the reasons for the held checks that no grader has decided."""
-    reasons = {name: grade.reason for name, grade in recorded.grades.items() if grade.points is None}
-    for notebook in submission.notebooks if reasons else ():
-        for grade in notebook.grades:
-            if grade.manual_score is not None and not grade.needs_manual_grade:
-                reasons.pop(grade.name, None)
-                reasons.pop(f"{notebook.name}/{grade.name}", None)  # the name in a lab with several notebooks
-    return list(reasons.values())
+    held = {name for name, grade in recorded.grades.items() if grade.points is None}
+    reviewed = reviewed_grades(submission, recorded) if held else []
+    return [grade.reason for grade in reviewed if grade.grade_id in held and grade.points is None]

@@ -4,15 +4,15 @@ An upload from `ds101 collect` records its owners. These submissions have no suc
 with its digest. A copy is replaced when its source changes, and stops being a copy when its own files change.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 
 from msgspec.structs import replace
 from sqlalchemy import select
 
+from autograder.grading.course import Course
 from autograder.grading.gradebook.identity import Directory, GroupCopy
+from autograder.grading.submissions.history import Version, read_history, write_history
 from autograder.grading.submissions.moving import (
     copy_submission,
     delete_grades,
@@ -29,6 +29,7 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
     """Bring the copies up to date, and yield a message about each group whose members submitted different files."""
     course, session = directory.course, directory.session
     collected = {owner for upload in directory.uploads if upload.lab == lab for owner in upload.owners}
+    grouped = {member for members in (directory.declared_groups(lab) or {}).values() for member in members}
     copies = {}
     for copy in session.scalars(select(GroupCopy).where(GroupCopy.lab == lab)).all():
         if copy.student not in collected and copy.digest in _digests(directory, lab, copy.student):
@@ -36,6 +37,8 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
             copies[copy.student] = copy
         else:
             session.delete(copy)
+            if copy.student not in grouped | collected and not submitted_entries(course, copy.student, lab):
+                delete_grades(directory, lab, copy.student)  # An interrupted command has removed only the files.
     sources: dict[str, str] = {}
     for name, members in (directory.declared_groups(lab) or {}).items():
         authors = [member for member in members if member not in copies and submitted_entries(course, member, lab)]
@@ -51,7 +54,7 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
             sources.update({member: first for member in members if member not in authors})
     for student, copy in copies.items():
         if student in sources and _digest(directory, lab, sources[student]) == copy.digest:
-            del sources[student]
+            _add_missing_versions(course, lab, sources.pop(student), student)
             continue
         set_aside(course, student, lab)
         session.delete(copy)
@@ -66,23 +69,48 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
         copy_submission(course, lab, source, student)
 
 
+def outdated_copies(directory: Directory, lab: str) -> Iterator[str]:
+    """Yield the students whose copy is of a submission that has changed since, as after `nbgrader collect`."""
+    course = directory.course
+    copies = {copy.student: copy.digest for copy in directory.session.scalars(select(GroupCopy).filter_by(lab=lab))}
+    for members in (directory.declared_groups(lab) or {}).values() if copies else ():
+        authors = [member for member in members if member not in copies]
+        for student in (member for member in members if member in copies):
+            sources = [author for author in authors if copies[student] in _digests(directory, lab, author)]
+            if all(course.counts_best and _missing_versions(course, lab, source, student) for source in sources):
+                yield student
+
+
+def _missing_versions(course: Course, lab: str, source: str, student: str) -> dict[str, Version]:
+    """Return the earlier attempts that a copy lacks. They can arrive while the latest work stays the same."""
+    own = read_history(course, student, lab).versions
+    return {name: version for name, version in read_history(course, source, lab).versions.items() if name not in own}
+
+
+def _add_missing_versions(course: Course, lab: str, source: str, student: str) -> None:
+    history = read_history(course, student, lab)
+    for name, version in _missing_versions(course, lab, source, student).items():
+        history.add(name, version)
+        write_history(course, student, lab, history)
+
+
 def _share_earliest_submission(directory: Directory, lab: str, authors: list[str]) -> str:
     """Give members who put the same work into the exchange the earliest submission, and return its author.
 
     Both its time and its files count. A later submission could hide new code in a file that is not compared.
     """
     folders = {author: directory.course.folder("submitted") / author / lab for author in authors}
-    records = {}
+    records, times = {}, {}
     for author, folder in folders.items():
         record = read_record(folder)
-        if record and record.claimed is None and not is_overridden(folder, record):
-            records[author] = record
-    first = min(records, key=lambda author: records[author].time, default=authors[0])
+        if record and record.time and record.claimed is None and not is_overridden(folder, record):
+            records[author], times[author] = record, record.time
+    first = min(times, key=times.__getitem__, default=authors[0])
     for author, record in records.items():
         # Unlike the digest of a submission, `work` covers every notebook that might be chosen for grading.
-        if record.time > records[first].time and record.work == records[first].work:
+        if times[author] > times[first] and record.work == records[first].work:
             _replace_files(directory, lab, first, author)
-            write_record(folders[author], replace(record, time=records[first].time))
+            write_record(folders[author], replace(record, time=times[first]))
     return first
 
 

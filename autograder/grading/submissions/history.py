@@ -4,8 +4,6 @@
 kept there too, where students cannot write. It leaves out what was discarded or belonged to another student.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from pathlib import Path
 
@@ -23,13 +21,17 @@ class Score(msgspec.Struct, frozen=True):
 
     Attributes:
         basis: A hash of the checks that were run.
-        earned: The points of the checks that are decided.
-        undecided: The points that the other checks are worth.
+        digest: The digest of the submission, under which people's decisions about it are stored.
+        checks: The automatic score of each check, or None if it is undecided.
+        earned: The points of the checks that are decided. Releases before 2.1 stored this total instead.
+        undecided: Likewise, the points that the other checks are worth.
     """
 
     basis: str
-    earned: float
-    undecided: float
+    digest: str = ""
+    checks: dict[str, float | None] = {}
+    earned: float = 0.0
+    undecided: float = 0.0
 
 
 class Version(msgspec.Struct):
@@ -40,12 +42,14 @@ class Version(msgspec.Struct):
         seen: A time (UTC) by which it had been submitted, which matters if its own time is unknown.
         work: The digest of the work that was scored.
         scores: The scores, by notebook.
+        order: A number that is larger for a later upload to the LMS, or 0 if that is unknown.
     """
 
     is_on_time: bool = False
     seen: datetime | None = None
     work: str = ""
     scores: dict[str, Score] = {}
+    order: int = 0
 
 
 class History(msgspec.Struct):
@@ -55,8 +59,9 @@ class History(msgspec.Struct):
     counted: str = LATEST
 
     def add(self, name: str, version: Version) -> None:
-        """Add an earlier version."""
+        """Add an earlier version, which may be older than those that were collected before it."""
         self.versions[name] = version
+        self.versions = dict(sorted(self.versions.items(), key=lambda item: item[1].order))
         self.versions[LATEST] = self.versions.pop(LATEST)
 
 
@@ -82,7 +87,7 @@ def read_history(course: Course, student: str, lab: str) -> History:
     path = history_path(course, student, lab)
     try:
         history = msgspec.json.decode(path.read_bytes(), type=History)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return History()
     except OSError as error:
         raise UnreadableHistory(f"Cannot read {path} ({error.strerror}).", error) from error

@@ -1,23 +1,56 @@
-"""Decide which of the uploads that Canvas marked late need a submission time.
+"""Find out how late a version may be, if its time is unknown or unconfirmed.
 
-Canvas knows nothing about `deadlines.csv`, and its archives have no times. Work cannot have been submitted after it
-was collected, so the time of collection can show that it is on time. It is never used to compute a penalty.
+Work cannot have been submitted after it was collected or graded, so those times can show that it is on time. They are
+never used to compute a penalty.
 """
-
-from __future__ import annotations
 
 from datetime import datetime
 
+from nbgrader.api import SubmittedAssignment
 from sqlalchemy import select
 
 from autograder.grading.course import CourseError
 from autograder.grading.gradebook.database import SUBMISSIONS, now, of_lab
+from autograder.grading.gradebook.deadlines import DeadlineRule
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.identity import CollectionTime, Directory, Upload
-from autograder.grading.gradebook.late_penalty import days_late, percent_deducted
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.submissions.history import read_history
-from autograder.grading.submissions.submission_files import TIMESTAMP
+from autograder.grading.gradebook.late_penalty import days_late
+from autograder.grading.gradebook.submission_times import first_graded, time_under
+from autograder.grading.submissions.history import LATEST, read_history, version_folder
+from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
+from autograder.grading.submissions.time_record import is_overridden, read_record
+
+
+def time_range(
+    directory: Directory,
+    rule: DeadlineRule | None,
+    lab: str,
+    student: str,
+    name: str,
+    graded: SubmittedAssignment | None,
+    text: str | None = None,
+) -> tuple[datetime | None, datetime | None]:
+    """Return the earliest and the latest time of the version that has this `name`. None is on time.
+
+    `graded` is the student's row, if that is for the version that counts. `text` replaces that of `timestamp.txt`.
+    """
+    course = directory.course
+    folder = version_folder(course, student, name) / lab
+    if text is None:
+        text = read_submission(folder.parent.parent, folder.parent.name, lab, [], course.labs()).timestamp
+    record = read_record(folder)
+    if moment := time_under(rule, text):
+        if record is None or is_overridden(folder, record):
+            return moment, moment
+        return record.claimed or moment, record.latest or moment
+    history = read_history(course, student, lab)
+    version = history.versions[name]
+    upload = directory.upload_of(lab, student) if name == LATEST else None
+    if (upload or version).is_on_time and not text:
+        return None, None
+    graded_at = first_graded(directory.session, graded) if graded and name == history.counted else None
+    collected = collection_time(directory, upload) if upload else None
+    return None, min(filter(None, [now(), version.seen, graded_at, collected, record.latest if record else None]))
 
 
 def record_collection(directory: Directory, upload: Upload, earlier: datetime | None = None) -> datetime:
@@ -38,32 +71,23 @@ def collection_time(directory: Directory, upload: Upload) -> datetime:
     return record_collection(directory, upload, max(graded, default=None))
 
 
-def late_without_time(directory: Directory, lab: str) -> list[str]:
-    """Return the students whom Canvas marked late, and whose penalty depends on a time that is unknown."""
-    deadlines = matched_deadlines(directory.course, directory.session)
-    untimed = {row.student_id for row in submissions_of(directory.session, lab) if row.timestamp is None}
-    students = set()
-    for upload in directory.uploads:
-        if upload.lab != lab or not upload.late:
-            continue
-        collected = collection_time(directory, upload)
-        for student in untimed.intersection(upload.owners):
-            rule = deadlines.rule(lab, student)
-            is_counted = not read_history(directory.course, student, lab).counted
-            if is_counted and rule and percent_deducted(rule, collected):
-                students.add(student)
-    return sorted(students)
+def has_timestamp(directory: Directory, upload: Upload) -> bool:
+    """Return whether a submission time has been written beside an upload's files."""
+    submitted = directory.course.folder("submitted")
+    return all((submitted / owner / upload.lab / TIMESTAMP).exists() for owner in upload.owners)
 
 
 def late_note(directory: Directory, upload: Upload) -> str:
     """Return what `ds101 collect` says about an upload that Canvas marked late."""
+    if has_timestamp(directory, upload):  # Canvas shows the latest attempt's time, which must not replace this one.
+        return f"Canvas marked it LATE, and {TIMESTAMP} already has its time"
     request = f"Canvas marked it LATE, so put the submission time in {TIMESTAMP}"
     try:
         deadlines = matched_deadlines(directory.course, directory.session)
+        rules = [deadlines.rule(upload.lab, owner) for owner in upload.owners]
     except CourseError:  # An invalid deadlines.csv must not stop the collection.
         return request
     collected = collection_time(directory, upload)
-    rules = [deadlines.rule(upload.lab, owner) for owner in upload.owners]
     if all(rule and not days_late(rule, collected) for rule in rules):
         return "Canvas marked it LATE, but it was collected by the student's own deadline, so it is on time"
     return request

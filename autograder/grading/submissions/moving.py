@@ -1,7 +1,5 @@
 """Move a submission from one student to another, together with its grades, comments and feedback."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from contextlib import suppress
@@ -9,15 +7,16 @@ from itertools import count
 from pathlib import Path
 
 from autograder.grading.course import Course
-from autograder.grading.folders import TEMPORARY_NAME
+from autograder.grading.files.written_files import WrittenFiles
 from autograder.grading.gradebook.database import METADATA, SUBMISSIONS, of_lab
 from autograder.grading.gradebook.identity import Directory
+from autograder.grading.gradebook.judgments import Work, set_shown_work, shown_work
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.names import mentions_lab
+from autograder.grading.parsing.names import mentions_lab
 from autograder.grading.submissions.history import LATEST, History, Version, read_history, version_folder, write_history
 from autograder.grading.submissions.safe_files import Unreadable
 from autograder.grading.submissions.submission_files import REPLACED, STAGING, TIMESTAMP, read_submission, read_work
-from ds101.atomic_write import atomic_write
+from autograder.grading.submissions.time_record import replace_file
 
 PER_SUBMISSION = [table for table in METADATA.tables.values() if {"lab", "student"} <= set(table.columns.keys())]
 
@@ -27,7 +26,7 @@ def submitted_entries(course: Course, student: str, lab: str) -> list[Path]:
     folder = course.folder("submitted") / student
     try:
         names = [] if folder.is_symlink() else sorted(os.listdir(folder))
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
     names = [name for name in names if (name == lab or mentions_lab(name, lab)) and not name.startswith(".")]
     others = set(course.labs()) - {lab} if set(names) - {lab} else set()  # quiz2 is not a submission for quiz.
@@ -40,14 +39,14 @@ def set_aside(course: Course, student: str, lab: str) -> Path:
     return _move_entries(course, student, lab, _unused_folder(course, student, lab))
 
 
-def supersede(course: Course, student: str, lab: str, *, is_on_time: bool = False) -> Path:
+def supersede(course: Course, student: str, lab: str, *, is_on_time: bool = False, order: int = 0) -> Path:
     """Make room for a resubmission, and return the folder that has the previous version.
 
     If the best submission counts, the version that has counted so far does so until `ds101 grade` has compared them.
     """
     folder, history = _unused_folder(course, student, lab), read_history(course, student, lab)
     name, previous = _version_name(course, folder), history.versions[LATEST]
-    previous.is_on_time = is_on_time
+    previous.is_on_time, previous.order = is_on_time, order
     history.versions[LATEST] = Version()
     history.add(name, previous)
     history.counted = (history.counted or name) if course.counts_best else LATEST
@@ -55,19 +54,38 @@ def supersede(course: Course, student: str, lab: str, *, is_on_time: bool = Fals
     return _move_entries(course, student, lab, folder)
 
 
-def add_earlier_version(course: Course, student: str, lab: str, staging: Path) -> None:
-    """Move an attempt that was never the latest one into a student's history, unless that already has its work."""
-    history, ignore = read_history(course, student, lab), list(course.directory.ignore)
-    known = {""}  # Work that cannot be read would be added again by every command.
-    for name in history.versions:
-        with suppress(Unreadable):
-            known.add(read_work(version_folder(course, student, name) / lab, lab, ignore))
-    has_notebook = read_submission(staging.parent.parent, staging.parent.name, lab, ignore).notebooks
-    if has_notebook and read_work(staging, lab, ignore) not in known:
-        folder = _unused_folder(course, student, lab)
-        history.add(_version_name(course, folder), Version())
-        write_history(course, student, lab, history)
-        _rename(staging, folder / lab)
+def add_earlier_version(
+    course: Course, student: str, lab: str, staging: Path, *, is_on_time: bool = False, order: int = 0
+) -> Path | None:
+    """Move an attempt into a student's history, unless that already has its work, and return the work's folder."""
+    name = version_like(course, student, lab, staging)
+    if name is not None:
+        return version_folder(course, student, name) / lab
+    has_notebook = read_submission(staging.parent.parent, staging.parent.name, lab, course.directory.ignore).notebooks
+    if not (has_notebook and work_in(course, lab, staging)):  # Every command would add unreadable work again.
+        return None
+    folder, history = _unused_folder(course, student, lab), read_history(course, student, lab)
+    history.add(_version_name(course, folder), Version(is_on_time, order=order))
+    write_history(course, student, lab, history)
+    _rename(staging, folder / lab)
+    return folder / lab
+
+
+def version_like(course: Course, student: str, lab: str, folder: Path) -> str | None:
+    """Return the name of a student's oldest version that has the same work as a folder, if there is one."""
+    work = work_in(course, lab, folder)
+    names = read_history(course, student, lab).versions if work else {}
+    return next(
+        (name for name in names if work_in(course, lab, version_folder(course, student, name) / lab) == work), None
+    )
+
+
+def work_in(course: Course, lab: str, folder: Path) -> str:
+    """Return the digest of the work in a folder, or "" if it cannot be compared."""
+    try:
+        return read_work(folder, lab, list(course.directory.ignore))
+    except FileNotFoundError, Unreadable:
+        return ""
 
 
 def move_submission(directory: Directory, lab: str, source: str, target: str) -> None:
@@ -95,7 +113,7 @@ def move_submission(directory: Directory, lab: str, source: str, target: str) ->
             return
     for step in ("autograded", "feedback"):
         if (folder := course.folder(step) / source / lab).is_dir():
-            shutil.rmtree(course.folder(step) / target / lab, ignore_errors=True)
+            _remove_output(course, step, target, lab)
             _rename(folder, course.folder(step) / target / lab)
     for submission in submissions_of(session, lab, source):
         submission.student = directory.students[target]
@@ -124,18 +142,16 @@ def copy_submission(course: Course, lab: str, source: str, target: str) -> None:
     staging.rmdir()
 
 
-def write_timestamp(folder: Path, text: str) -> None:
-    """Replace a submission's `timestamp.txt` in one step. The temporary file is outside it, so it is never graded."""
-    with atomic_write(folder / TIMESTAMP, temporary=folder.with_name(TEMPORARY_NAME)) as temporary:
-        temporary.write_text(text, encoding="utf-8")
-
-
 def withhold_grade(directory: Directory, lab: str, student: str) -> None:
     """Clear a student's recorded digest, which withholds the old grade until the new files have been graded."""
     if directory.course.counts_best:  # The graded version may still count, and its graders' entries then stay valid.
         return
     conditions = (of_lab(SUBMISSIONS, lab), SUBMISSIONS.c.student == student)
-    directory.session.execute(SUBMISSIONS.update().where(*conditions).values(digest=""))
+    session = directory.session
+    for row in session.execute(SUBMISSIONS.select().where(*conditions)).all():
+        if not shown_work(session, row.lab, student):  # The graders' entries stay with the work that had this digest.
+            set_shown_work(session, row.lab, student, Work(row.digest))
+    session.execute(SUBMISSIONS.update().where(*conditions).values(digest=""))
 
 
 def delete_grades(directory: Directory, lab: str, student: str) -> None:
@@ -149,7 +165,15 @@ def delete_grades(directory: Directory, lab: str, student: str) -> None:
     for table in PER_SUBMISSION:
         session.execute(table.delete().where(of_lab(table, lab), table.c.student == student))
     for step in ("autograded", "feedback"):
-        shutil.rmtree(directory.course.folder(step) / student / lab, ignore_errors=True)
+        _remove_output(directory.course, step, student, lab)
+
+
+def _remove_output(course: Course, step: str, student: str, lab: str) -> None:
+    """Remove a student's folder in autograded/ or feedback/. Feedback that the instructor has edited is renamed."""
+    folder = course.folder(step) / student / lab
+    if step == "feedback" and folder.exists():
+        WrittenFiles(course.folder(step)).set_aside(folder)
+    shutil.rmtree(folder, ignore_errors=True)
 
 
 def remove_if_unused(directory: Directory, student_id: str) -> None:
@@ -191,7 +215,7 @@ def _move_entries(course: Course, student: str, lab: str, folder: Path) -> Path:
 def _add_timestamp(folder: Path, timestamp: str) -> None:
     if timestamp and not folder.is_symlink() and not os.path.lexists(folder / TIMESTAMP):
         folder.mkdir(exist_ok=True)
-        write_timestamp(folder, timestamp)
+        replace_file(folder / TIMESTAMP, timestamp.encode())
 
 
 def _rename(source: Path, target: Path) -> None:

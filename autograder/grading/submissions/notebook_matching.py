@@ -6,8 +6,6 @@ Each notebook has its own `Source`. They are graded in turn, and their results a
 `LAB/NOTEBOOK`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 
@@ -15,7 +13,7 @@ from nbformat import NotebookNode
 
 from autograder.grading.assignments.edits import collapse_whitespace, name_of
 from autograder.grading.assignments.source import Source
-from autograder.grading.names import named_notebook
+from autograder.grading.parsing.names import named_notebook
 from autograder.notebooks.parse import UnreadableNotebook, read_notebook
 
 Features = set[tuple[str, str]]

@@ -1,14 +1,12 @@
 """Choose the notebook to grade when a submission has several, such as copies made by a browser or by Jupyter."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import PurePosixPath
 
 from autograder.grading.assignments.edits import collapse_whitespace, is_released_cell
 from autograder.grading.assignments.source import Source
 from autograder.grading.gradebook.late_penalty import parse_timestamp
-from autograder.grading.names import mentions_lab, named_notebook
+from autograder.grading.parsing.names import mentions_lab, named_notebook
 from autograder.grading.submissions.notebook_matching import match_notebooks
 from autograder.grading.submissions.submission_files import Submitted
 from autograder.notebooks.parse import UnreadableNotebook, read_notebook

@@ -3,8 +3,6 @@
 Everything here comes from the gradebook, so it also works for a lab that no longer loads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from autograder.grading.assignments.fingerprints import BUILT_IN_PREFIX
@@ -13,6 +11,7 @@ from autograder.grading.gradebook.database import LAST_EDITION, RecordedGrade, R
 from autograder.grading.submissions.versions import listed, versions_of
 from ds101.labs.checks_version import LAST_STRICTER_RELEASE, checks_version, last_stricter_version, release_number
 
+OLDER = "older checks"
 WAITING = (
     "Not graded: {students}. The recorded grades of {lab} come from older checks, which may give other scores. "
     "Choose how to continue:\n"
@@ -32,13 +31,14 @@ def students_with_older_checks(lab: str, graded: Mapping[str, RecordedSubmission
     return [student for student, recorded in graded.items() if has_older_checks(lab, recorded)]
 
 
-def students_with_current_checks(lab: str, graded: Mapping[str, RecordedSubmission]) -> list[str]:
-    """Return the students who have a grade from the current checks. After a partial regrade, one can have both."""
-    return [
-        student
-        for student, recorded in graded.items()
-        if not recorded.refused and any(grade.size and not _is_older(lab, grade) for grade in recorded.grades.values())
-    ]
+def students_by_checks(lab: str, graded: Mapping[str, RecordedSubmission]) -> dict[str, list[str]]:
+    """Group students by the checks that graded them. A partial regrade can put one in two groups."""
+    students: dict[str, list[str]] = {}
+    for student, recorded in graded.items():
+        checks = [grade for grade in recorded.grades.values() if grade.size and not recorded.refused]
+        for name in {OLDER if _is_older(lab, grade) else f"version {grade.checks_version}" for grade in checks}:
+            students.setdefault(name, []).append(student)
+    return dict(sorted(students.items()))
 
 
 def has_other_version(lab: str, recorded: RecordedSubmission) -> bool:

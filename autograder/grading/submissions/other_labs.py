@@ -3,8 +3,6 @@
 A notebook with any sign of work on the right lab is graded as usual, whichever file the student started from.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -66,7 +64,7 @@ def _similar_labs(notebook: NotebookNode, source: Source) -> Iterator[tuple[str,
     for path in sorted(source.course.folder("source").glob("[!.]*/[!.]*.ipynb")):
         try:
             other = read_notebook(path.read_bytes())
-        except (OSError, UnreadableNotebook):
+        except OSError, UnreadableNotebook:
             continue
         # Students receive another text for a cell that has a solution or a hidden test.
         features = {(kind, text) for kind, text in features_of(other) if "BEGIN " not in text}

@@ -4,8 +4,6 @@ Students copy cells into a new notebook, which loses nbgrader's metadata, or the
 code is assigned to its task. Code that the checks cannot have run is a reason for manual review.
 """
 
-from __future__ import annotations
-
 import builtins
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping

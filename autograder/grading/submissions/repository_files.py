@@ -1,11 +1,9 @@
 """Find a lab's files in a submission that is a copy of the whole student bundle, such as a GitHub repository."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 
-from autograder.grading.names import is_notebook, mentions_lab
+from autograder.grading.parsing.names import is_notebook, mentions_lab
 
 LAB_FILE = re.compile(r"((?:[^/]+/)*?)labs/([^/]+)/[^/]+")
 TOOL_FOLDERS = frozenset({".git", ".venv", ".ds101-counterexamples"})

@@ -4,8 +4,6 @@ Every folder is opened relative to its parent and never through a symbolic link.
 reached that way, even if a folder is replaced while it is being read.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import stat
@@ -25,10 +23,7 @@ class Unreadable(Exception):
 
 def is_text(name: str) -> bool:
     """Return whether a file name can be stored in the gradebook and printed."""
-    try:
-        return name.isprintable() and len(name.encode()) <= 128
-    except UnicodeEncodeError:
-        return False
+    return name.isprintable() and len(name.encode()) <= 128  # A surrogate, which has no encoding, is not printable.
 
 
 @contextmanager

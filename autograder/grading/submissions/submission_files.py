@@ -1,7 +1,5 @@
 """Find the submissions in `submitted/`, and read their notebooks, files and submission times."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import stat
@@ -14,8 +12,8 @@ from pathlib import Path
 from zipfile import ZipFile
 
 from autograder.grading.course import CourseError
-from autograder.grading.names import is_notebook, mentions_lab
-from autograder.grading.spreadsheet import decode_text
+from autograder.grading.parsing.names import is_notebook, mentions_lab
+from autograder.grading.parsing.spreadsheet import decode_text
 from autograder.grading.submissions import work
 from autograder.grading.submissions.repository_files import lab_files
 from autograder.grading.submissions.safe_files import (

@@ -1,47 +1,46 @@
 """Find the grades whose late penalty is in doubt, because of the submission's time or of an unclear extension."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
 
 from nbgrader.api import SubmittedAssignment
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE
 from autograder.grading.course import Course, short_name
 from autograder.grading.gradebook.deadlines import Deadlines
-from autograder.grading.gradebook.extensions import matched_deadlines
-from autograder.grading.gradebook.identity import CollectionTime, Directory, open_directory
-from autograder.grading.gradebook.late_penalty import percent_deducted
+from autograder.grading.gradebook.identity import Directory
+from autograder.grading.gradebook.late_penalty import lateness
 from autograder.grading.gradebook.nbgrader_penalties import has_penalty_plugin
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.submission_times import current_time, first_graded
-from autograder.grading.names import mentions_lab
+from autograder.grading.parsing.archive_names import MOODLE
+from autograder.grading.parsing.names import mentions_lab
 from autograder.grading.submissions.attempts import UNKNOWN
-from autograder.grading.submissions.best_version import version_doubts
+from autograder.grading.submissions.best_version import version_doubt
 from autograder.grading.submissions.history import read_history, version_folder
+from autograder.grading.submissions.late_uploads import time_range
+from autograder.grading.submissions.lms_times import Change, pending_changes
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
-from autograder.grading.submissions.time_record import is_overridden, read_record, stated_time
+from autograder.grading.submissions.time_record import TimeRecord, is_overridden, read_record, stated_time
 
 
 def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
     """Return the reason for each of a lab's grades that is held because of its time or its version, by student."""
-    doubts = {
-        submission.student_id: reason
-        for submission in submissions_of(directory.session, lab)
-        for reason in _time_doubts(directory, deadlines, submission)
-    }
-    return doubts | version_doubts(directory, deadlines, lab)
+    changes = defaultdict(list)
+    for change in pending_changes(directory, deadlines, lab):
+        changes[change.student].append(change)
+    doubts = {}
+    for submission in submissions_of(directory.session, lab):
+        time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
+        if reason := version_doubt(directory, deadlines, submission) or time_doubt:
+            doubts[submission.student_id] = reason
+    return doubts
 
 
-def penalty_holds(directory: Directory, deadlines: Deadlines, lab: str, times: Mapping[str, str]) -> dict[str, str]:
-    """Return the reason for each of a lab's grades that cannot be final until its penalty is settled, by student.
-
-    `times` is the lab's result from `doubtful_times`.
-    """
-    holds = {}
+def penalty_holds(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
+    """Return the reason for each of a lab's grades that cannot be final until its penalty is settled, by student."""
+    holds, times = {}, doubtful_times(directory, deadlines, lab)
     for submission in submissions_of(directory.session, lab):
         student = submission.student_id
         if reasons := list(filter(None, [times.get(student), *_extension_doubts(deadlines, submission)])):
@@ -49,63 +48,74 @@ def penalty_holds(directory: Directory, deadlines: Deadlines, lab: str, times: M
     return holds
 
 
-def hold_warnings(course: Course, lab: str = "") -> list[str]:
-    """Return the warnings about the grades that are held because of their times, for one lab or for all labs."""
-    held: dict[tuple[str, str], list[str]] = defaultdict(list)
-    with open_directory(course) as directory:
-        deadlines = matched_deadlines(course, directory.session)
-        for name in [lab] if lab else course.labs():
-            for student, reason in doubtful_times(directory, deadlines, name).items():
-                held[name, reason].append(student)
-    return [
-        f"Warning: the grade of {', '.join(students)} in {name} is held. {reason}"
-        for (name, reason), students in held.items()
-    ]
+def for_any_student(reason: str, student: str) -> str:
+    """Remove a student's ID from the paths in a reason, so that one message can list everyone who shares it."""
+    return reason.replace(f"/{student}/", "/STUDENT/")
 
 
-def _time_doubts(directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment) -> Iterator[str]:
+def _time_doubt(
+    directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment, changes: list[Change]
+) -> str:
     course, lab, student = directory.course, submission.assignment.name, submission.student_id
-    rule, command = deadlines.rule(lab, student), f"`ds101 grade {short_name(lab)}`"
+    rule = deadlines.rule(lab, student)
     due = submission.duedate if deadlines.leaves_to_nbgrader(lab, student) else None
-    if not (rule or due):
-        return
 
-    def lateness(moment: datetime | None) -> float:
-        """Return a number that is 0 if there is no penalty, and that is equal for times with the same penalty."""
+    def cost(moment: datetime | None) -> object:
+        """Return a value that is equal for times with the same penalty and the same free late days."""
         if rule:
-            return percent_deducted(rule, moment)
+            return lateness(rule, moment)
         return max(0.0, (moment - due).total_seconds()) if moment and due else 0.0
+
+    def effect(record: TimeRecord) -> tuple[object, object, bool]:
+        return cost(record.time), cost(record.latest), record.is_draft
 
     def fits(text: str) -> bool:
         moment = current_time(directory.session, submission, rule, text)
-        return lateness(moment) == lateness(submission.timestamp)
+        return cost(moment) == cost(submission.timestamp)
 
-    version = read_history(course, student, lab).counted
-    folder = version_folder(course, student, version) / lab
-    path = f"{course.folder('submitted').name}/{version or student}/{lab}/{TIMESTAMP}"
+    history, command = read_history(course, student, lab), f"`ds101 grade {short_name(lab)}`"
+    folder = version_folder(course, student, history.counted) / lab
+    path = f"{course.folder('submitted').name}/{history.counted or student}/{lab}/{TIMESTAMP}"
+    write = f"Write the time to {path}, and run {command}."
+    changed = f"The submission time or its time zone has changed since grading. Run {command}."
     record = read_record(folder)
+    if any(effect(change.old) != effect(change.new) for change in changes):
+        return changed
+    if record and record.is_draft and not stated_time(folder):
+        return f"Moodle lists the work as a draft. Use `ds101 collect --discard` unless it should count. {write}"
     if record and record.claimed and not is_overridden(folder, record):
-        if lateness(record.claimed) != lateness(record.time):
-            claim = "an invalid time" if record.claimed == UNKNOWN else f"{record.claimed:%Y-%m-%d %H:%M:%S} UTC"
-            yield (
-                f"The exchange states {claim}, but the submission was changed there at "
-                f"{record.time:%Y-%m-%d %H:%M:%S} UTC. Write the time that should count to {path}, and run {command}."
-            )
-        return
-    if not (rule or has_penalty_plugin(course)):
-        return
+        if cost(record.claimed) == cost(record.time):
+            return ""
+        claim = "an invalid time" if record.claimed == UNKNOWN else f"{record.claimed:%Y-%m-%d %H:%M:%S} UTC"
+        return (
+            f"The exchange states {claim}, but the submission was changed there at "
+            f"{record.time:%Y-%m-%d %H:%M:%S} UTC. {write}"
+        )
+    if not (rule or (due and has_penalty_plugin(course))):
+        return ""
     stated = _stated_times(course, lab, folder.parent)
     if stated and not any(map(fits, stated)):
-        yield f"The submission time or its time zone has changed since grading. Run {command}."
-    elif version:
-        return  # The upload is a later version, so `version_doubts` decides whether this one needs a time.
-    elif submission.timestamp is None and lateness(_latest_possible(directory, submission, is_stated=bool(stated))):
-        problem = f"The submission may be late, and its time is {'unclear' if stated else 'unknown'}."
-        if any(row.lab == lab and row.system == MOODLE and student in row.owners for row in directory.uploads):
-            yield f"{problem} Import Moodle's grading worksheet with `ds101 students FILE --lab {short_name(lab)}`."
-        else:
-            path = f"{course.folder('submitted').name}/STUDENT/{lab}/{TIMESTAMP}"  # The same for the whole class.
-            yield f"{problem} Write it as YYYY-MM-DD HH:MM to {path}, and run {command}."
+        return changed
+    if submission.timestamp and not stated:
+        return ""  # The recorded time stays if its file is gone, as when submitted/ has been archived.
+    text = next(filter(fits, stated), "")
+    earliest, latest = time_range(directory, rule, lab, student, history.counted, submission, text)
+    if history.counted or cost(earliest) == cost(latest):
+        return ""  # `version_doubt` decides whether an earlier version needs a time.
+    upload = directory.upload_of(lab, student)
+    if upload and upload.late:
+        return f"Canvas marked the submission late, but its time is unknown. {write}"
+    if first_graded(directory.session, submission) is None:
+        return ""  # A grade from before 2.0 keeps its time, even an unknown one.
+    if earliest:
+        return f"The submission's time may be in several time zones, and that affects the penalty. {write}"
+    problem = f"The submission may be late, and its time is {'unclear' if stated else 'unknown'}. {write}"
+    if upload and upload.system == MOODLE and not stated:
+        return (
+            f"{problem} Or download the submissions and then Moodle's grading worksheet again, and only then run "
+            f"`ds101 collect {short_name(lab)} ARCHIVE` and `ds101 students WORKSHEET --lab {short_name(lab)}`."
+        )
+    return problem
 
 
 def _stated_times(course: Course, lab: str, folder: Path) -> list[str]:
@@ -116,22 +126,6 @@ def _stated_times(course: Course, lab: str, folder: Path) -> list[str]:
     return list(filter(None, read_submission(folder.parent, folder.name, lab, [], course.labs()).timestamps.values()))
 
 
-def _latest_possible(directory: Directory, submission: SubmittedAssignment, *, is_stated: bool) -> datetime | None:
-    """Return a time by which work without a known time had been submitted, or None if it needs no time."""
-    graded = first_graded(directory.session, submission)
-    if graded is None:
-        return None
-    for upload in directory.uploads:
-        if upload.lab != submission.assignment.name or submission.student_id not in upload.owners:
-            continue
-        if upload.system in (CANVAS, ANONYMOUS) and (upload.late or not is_stated):
-            return None  # Canvas marks late work, which `late_without_time` holds.
-        key = (upload.lab, upload.number, upload.attachment, upload.fingerprint)
-        if collected := directory.session.get(CollectionTime, key):
-            return min(graded, collected.time)
-    return graded
-
-
 def _extension_doubts(deadlines: Deadlines, submission: SubmittedAssignment) -> Iterator[str]:
     """Yield the problem with each unclear extension that would change the penalty if it were this student's."""
     lab, student, moment = submission.assignment.name, submission.student_id, submission.timestamp
@@ -139,6 +133,6 @@ def _extension_doubts(deadlines: Deadlines, submission: SubmittedAssignment) -> 
     for extension in deadlines.unclear:
         if rule is None or extension.lab != lab:
             continue
-        difference = percent_deducted(rule, moment) - percent_deducted(extension.rule, moment)
-        if student in extension.candidates and difference > 0:
+        costs = zip(lateness(rule, moment), lateness(extension.rule, moment), strict=True)
+        if student in extension.candidates and any(own > extended for own, extended in costs):
             yield f"{extension.problem} The penalty is not final until that row is corrected."

@@ -4,8 +4,6 @@ The work in a notebook is what grading reads: the type, text, tags, nbgrader ID 
 notebook or saving it again changes only the rest. Any other file must have the same content.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import re
@@ -16,7 +14,7 @@ from io import BytesIO
 from typing import Any
 from zipfile import BadZipFile, ZipFile
 
-from autograder.grading.names import is_notebook
+from autograder.grading.parsing.names import is_notebook
 from autograder.jobs import SUBMISSION_SECRET
 from autograder.notebooks.parse import without_outputs
 

@@ -3,8 +3,6 @@
 An empty answer cell scores zero without manual review only if the submission has no text that could be the answer.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterable
@@ -15,6 +13,7 @@ from pathlib import Path
 from nbformat import NotebookNode
 
 from autograder.grading.assignments.edits import MIN_OVERLAP, WORD, Edit, compare, is_written, name_of, word_similarity
+from autograder.grading.submissions.recovery import remove
 from autograder.notebooks.parse import NEW_CELL
 
 MIN_PROSE = 5  # the minimum number of words for comments and strings in code to count as a possible answer
@@ -142,7 +141,7 @@ def _is_prose(edit: Edit, provided: str) -> bool:
         return False
     try:
         ast.parse(re.sub(r"(?m)^[%!].*", "", edit.cell.source))
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return True
     # Another release may have arranged the cell's own strings and comments differently.
     known = set(WORD.findall(provided))
@@ -169,5 +168,4 @@ def _fill(notebook: NotebookNode, original: NotebookNode, edits: list[Edit], *, 
         answer["attachments"] = NotebookNode(images)
     # Code cells stay because they still have to run.
     moved = [edit.cell for edit in edits if move and not edit.from_lab and edit.cell.cell_type != "code"]
-    removed = {id(cell) for cell in (*own[1:], *moved)}
-    notebook.cells[:] = [cell for cell in notebook.cells if id(cell) not in removed]
+    remove(notebook, [*own[1:], *moved])

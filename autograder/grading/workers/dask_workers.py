@@ -3,8 +3,6 @@
 A failure of the cluster is retried, and is never recorded as a grade.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 import queue
@@ -208,12 +206,12 @@ def dask_workers(execute: Execute, scheduler: str, time_limit: float) -> Iterato
     """
     with ExitStack() as stack:
         stack.enter_context(dask.config.set(SETTINGS))
-        stack.enter_context(warnings.catch_warnings())
-        warnings.simplefilter("ignore")
+        stack.enter_context(warnings.catch_warnings(action="ignore"))
         # Some of Dask's loggers have a level of their own, and log a traceback when the scheduler goes away.
         children = [name for name in logging.root.manager.loggerDict if name.startswith(("distributed.", "tornado."))]
-        for name in ("distributed", "tornado", "asyncio", *children):
-            stack.enter_context(_silenced(logging.getLogger(name)))
+        for logger in map(logging.getLogger, ("distributed", "tornado", "asyncio", *children)):
+            stack.callback(logger.setLevel, logger.level)
+            logger.setLevel(logging.CRITICAL + 1)
         client = stack.enter_context(_connect(scheduler))
         _check_installations(client)
         specifications = tuple(own_specifications(own_labs.ROOT).items())
@@ -294,13 +292,3 @@ def _connection_problem(scheduler: str, error: Exception) -> str:
 def _summary(error: BaseException) -> str:
     """Return the error as one short line."""
     return textwrap.shorten(str(error), 200, placeholder=" ...").rstrip(".") or type(error).__name__
-
-
-@contextmanager
-def _silenced(logger: logging.Logger) -> Iterator[None]:
-    level = logger.level
-    logger.setLevel(logging.CRITICAL + 1)
-    try:
-        yield
-    finally:
-        logger.setLevel(level)

@@ -1,7 +1,5 @@
 """Run a group's submission once, and give the result to every member."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterator
 from dataclasses import replace

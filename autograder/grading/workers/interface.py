@@ -4,19 +4,15 @@ Workers never retry on their own. If a worker dies or a job times out, the outco
 caller decides what to do. At most one job per worker is in flight, so memory use does not grow with the class size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 import ds101
 from autograder.jobs import Job, Limits, Result
 from autograder.sandbox.errors import NoSandbox
 from ds101.errors import Ds101Error
-
-if TYPE_CHECKING:  # Worker processes import this module, and should not have to import nbgrader.
-    from autograder.grading.submissions.prepare import Prepared
+lazy from autograder.grading.submissions.prepare import Prepared
 
 MARGIN = 120.0  # seconds for everything other than running the notebook and the judge
 

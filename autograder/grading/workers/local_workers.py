@@ -3,19 +3,16 @@
 The standard library's pools are unsuitable: one dead process breaks the whole pool, and overdue jobs cannot be killed.
 """
 
-from __future__ import annotations
-
 import compileall
 import multiprocessing
 import os
 import signal
 import time
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from functools import cache
 from multiprocessing import resource_tracker
 from multiprocessing.connection import Connection, wait
-from typing import TYPE_CHECKING, Self
 
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.workers.interface import RESUME_HINT, WORKER_DIED, ClusterError, Execute, NoResult, check_result
@@ -25,9 +22,7 @@ from autograder.sandbox.errors import NoSandbox
 from ds101.processes.capacity import capacity
 from ds101.processes.child import kill_on_parent_exit
 from ds101.processes.interrupts import uninterrupted
-
-if TYPE_CHECKING:
-    from autograder.grading.submissions.prepare import Prepared
+lazy from autograder.grading.submissions.prepare import Prepared
 
 SPAWN = multiprocessing.get_context("spawn")
 POLL_INTERVAL = 0.1  # seconds between checks for an interrupt
@@ -37,7 +32,7 @@ IMMEDIATE_WORKERS_PER_CORE = 2
 STAGGER = 3.0  # seconds between new workers, divided by the number of cores
 
 
-class LocalWorkers:
+class LocalWorkers(AbstractContextManager["LocalWorkers"]):
     """A pool of at most `count` processes. A new one is started only when there is a job and none is idle."""
 
     def __init__(self, execute: Execute, count: int, time_limit: float) -> None:
@@ -97,9 +92,6 @@ class LocalWorkers:
             _kill([worker])
         return worker.prepared, outcome
 
-    def __enter__(self) -> Self:
-        return self
-
     def __exit__(self, *_: object) -> None:
         _kill(self._busy)
         _kill(self._idle)
@@ -124,9 +116,7 @@ class _Worker:
         self.process = SPAWN.Process(target=serve, args=(execute, child_end), daemon=True)
         resource_tracker.ensure_running()  # If it started with the first worker, it would unblock SIGINT.
         with uninterrupted, child_end:
-            previous_mask = signal.pthread_sigmask(
-                signal.SIG_BLOCK, {signal.SIGINT}
-            )  # `serve` unblocks it in the child.
+            previous_mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})  # `serve` unblocks it.
             try:
                 self.process.start()
             finally:
@@ -145,7 +135,7 @@ class _Worker:
         """
         try:
             answer = self.pipe.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self.pipe.close()
             return NoResult(WORKER_DIED)
         if isinstance(answer, NoSandbox):

@@ -1,7 +1,5 @@
 """Give a remote worker the instructor's own labs with each job, so that it needs no copy of the course."""
 
-from __future__ import annotations
-
 import atexit
 import shutil
 import tempfile

@@ -1,11 +1,11 @@
 """Choose between local processes and a Dask cluster for grading."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 
 from autograder.grading.workers.interface import Execute, Workers, total_time_limit
 from autograder.jobs import Limits
+lazy from autograder.grading.workers.dask_workers import dask_workers
+lazy from autograder.grading.workers.local_workers import LocalWorkers
 
 
 def open_workers(
@@ -24,9 +24,5 @@ def open_workers(
     """
     time_limit = time_limit or total_time_limit(Limits())
     if not scheduler:
-        from autograder.grading.workers.local_workers import LocalWorkers
-
         return LocalWorkers(execute, count, time_limit)
-    from autograder.grading.workers.dask_workers import dask_workers  # Importing Dask takes a second.
-
     return dask_workers(execute, scheduler, time_limit)

@@ -1,7 +1,5 @@
 """Buggy solutions of lab01, framing. The text before the colon of each description is the mutant's name."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from autograder.mutants import listed
@@ -213,13 +211,13 @@ MUTANTS = [
     ),
     mutant(
         "catches no errors: the first bad client crashes the server",
-        {"except (OSError, ValueError)": "except ZeroDivisionError"},
+        {"except OSError, ValueError": "except ZeroDivisionError"},
         "a bad client harms only itself",
         "silence is bounded",
     ),
     mutant(
         "does not catch UnicodeDecodeError: invalid UTF-8 crashes the server",
-        {"except (OSError, ValueError)": "except (OSError, FrameTooLarge)"},
+        {"except OSError, ValueError": "except (OSError, FrameTooLarge)"},
         "a bad client harms only itself",
     ),
     mutant(

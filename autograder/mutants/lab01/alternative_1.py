@@ -4,8 +4,6 @@ The decoder is a generator that asks for the bytes that it needs next. The clien
 selector, and the server has a thread for each client.
 """
 
-from __future__ import annotations
-
 import selectors
 import socket
 import struct
@@ -32,7 +30,7 @@ class Decoder:
         self.parser = self.parse()
         self.need = next(self.parser)
 
-    def parse(self) -> Generator[int, bytes, None]:
+    def parse(self) -> Generator[int, bytes]:
         """Yield the number of bytes that are needed next, and receive exactly that many."""
         while True:
             (length,) = struct.unpack("!I", (yield 4))
@@ -99,5 +97,5 @@ def handle_client(connection: socket.socket, timeout: float) -> None:
             for data in iter(lambda: connection.recv(77), b""):
                 connection.sendall(b"".join(map(encode, decoder.feed(data))))
             decoder.finish()
-    except (OSError, FramingError, UnicodeError):
+    except OSError, FramingError, UnicodeError:
         return

@@ -4,8 +4,6 @@ The decoder tracks how many bytes of the current header or payload are missing, 
 The server uses asyncio.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import time
@@ -79,7 +77,7 @@ def serve(listener: socket.socket, timeout: float) -> None:
                     writer.write(encode(message))
                     await asyncio.wait_for(writer.drain(), timeout)
             writer.close()
-        except (OSError, ValueError):  # TimeoutError is an OSError.
+        except OSError, ValueError:  # TimeoutError is an OSError.
             writer.transport.abort()
 
     async def run_server() -> None:

@@ -1,7 +1,5 @@
 """Generated changes that leave a solution of lab01 correct, each with the reason."""
 
-from __future__ import annotations
-
 READ_SIZE = "Any read size is correct."
 PARTIAL_HEADER = (
     "A partial header gives a length that is no greater than the real one, so the frame is still incomplete."

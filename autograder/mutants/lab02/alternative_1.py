@@ -4,8 +4,6 @@ The server has no attributes and reads its storage for every message. The client
 attempts. The volatile server numbers its incarnations in steps of ten.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

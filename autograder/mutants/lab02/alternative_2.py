@@ -4,8 +4,6 @@ The servers keep an account for each client, with its latest answer and its char
 one account, and a card's total is a sum over all accounts. The client sets all of its timers when an operation begins.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 from ds101.labs.lab02 import (
     SERVER,

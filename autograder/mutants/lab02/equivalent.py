@@ -1,7 +1,5 @@
 """lab02: generated changes that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 NUMBERS = "The numbers differ, but they still increase."
 SET_BEFORE_USE = "The attribute is set when an operation begins, before it is read."
 NEXT_RETRY = "The next timer sends the message a moment later."

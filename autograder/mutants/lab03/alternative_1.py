@@ -5,8 +5,6 @@ peers for each pass and numbers its probes at random.
 `Swim` keeps incarnation numbers and reads the rest from its verdicts.
 """
 
-from __future__ import annotations
-
 from ds101 import on
 from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingRequest, Round
 

@@ -5,8 +5,6 @@ its probes by the clock, and sends before it concludes or merges.
 `Swim` encodes an entry as one integer, odd if suspected.
 """
 
-from __future__ import annotations
-
 from ds101 import on
 from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingRequest, Round
 

@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab03 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 FIRST_PROBE = "At most the first probe is not concluded, which is within the deadline."
 
 EQUIVALENT = {

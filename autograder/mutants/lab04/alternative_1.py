@@ -4,8 +4,6 @@ It counts missed health checks instead of reading the clock, trusts the backends
 a load counter per backend, breaks ties at random, cancels its timers, and uses a hash ring.
 """
 
-from __future__ import annotations
-
 from bisect import bisect
 
 from ds101 import on

@@ -4,8 +4,6 @@ It keeps one record per request, pings at irregular intervals, takes any message
 the rules allow before it avoids a backend. A cursor skips dead backends, and each key has a shuffled preference list.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import on

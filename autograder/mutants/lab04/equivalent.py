@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab04 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 FIRST_TURN = "Any backend may have the first turn."
 THRESHOLD = "The threshold is still between two and five periods."
 

@@ -5,8 +5,6 @@ reverse order of the nodes. The chat has no hold-back queue, because each messag
 ("no-waiting" causal broadcast: Cachin, Guerraoui and Rodrigues, 2011, section 3.9).
 """
 
-from __future__ import annotations
-
 from ds101 import Message, on
 from ds101.labs.lab05 import Room, Stamped
 

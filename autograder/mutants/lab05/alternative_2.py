@@ -4,8 +4,6 @@ The clocks store local and received counts separately, and the log is sorted in 
 direct predecessors, just as a commit names its parents.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, on
 from ds101.labs.lab05 import Room, Stamped
 

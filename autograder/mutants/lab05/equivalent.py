@@ -1,7 +1,5 @@
 """Generated changes that leave a solution of lab05 correct, each with the reason."""
 
-from __future__ import annotations
-
 OTHER_START = "The clock starts at a different value, and it still increases."
 OTHER_STEP = "The timestamps increase by a different amount."
 SHIFTED = "All counts start higher by the same amount, so every comparison has the same result."

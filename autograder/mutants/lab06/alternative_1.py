@@ -4,8 +4,6 @@ The service keeps its whole queue in storage, so it continues where it left off 
 its clock. It numbers its requests, and sets a timer for the expiry of each one.
 """
 
-from __future__ import annotations
-
 from ds101 import Timer, on
 from ds101.labs.lab06 import (
     LOCK,

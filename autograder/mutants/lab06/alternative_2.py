@@ -4,8 +4,6 @@ The store saves the whole last write. The service reads its clock, and chooses t
 holder forgets its lease when a timer fires.
 """
 
-from __future__ import annotations
-
 from ds101 import Timer, on
 from ds101.labs.lab06 import (
     LOCK,

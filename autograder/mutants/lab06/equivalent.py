@@ -1,7 +1,5 @@
 """Generated changes that leave a solution of lab06 correct, each with the reason."""
 
-from __future__ import annotations
-
 ORDER = "Both statements run before the handler sends anything."
 NUMBERS = "The numbers differ, but they still increase."
 FIRST_TOKEN = "No turn has token 0."

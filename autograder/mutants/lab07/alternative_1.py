@@ -4,8 +4,6 @@ The worker executes one task at a time and queues the rest. The coordinator stor
 resume after a crash, and it reassigns a task only after a timeout.
 """
 
-from __future__ import annotations
-
 from zlib import crc32
 
 from ds101 import on

@@ -4,8 +4,6 @@ The worker renames its files one at a time, and reports the task as done after t
 expires, the coordinator assigns every worker another task. It counts how often it has assigned each task.
 """
 
-from __future__ import annotations
-
 from zlib import adler32
 
 from ds101 import on

@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab07 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 ORDER = "Messages leave when the handler returns, and by then both statements have run."
 ANY_NUMBER = "Any number works if no earlier attempt used it."
 REPEATED_REPLY = "Clients are notified again, but their calls have already ended."

@@ -5,8 +5,6 @@ over, so no acknowledgments are needed. Any server that holds a lock may finish 
 keeps every result, because another server may need one that the client received long ago.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import Message, on

@@ -4,8 +4,6 @@ The controller stores a log of joins and leaves, and derives the configuration f
 under one key. The owner of shard 0 coordinates all transactions, one at a time.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import Message, on

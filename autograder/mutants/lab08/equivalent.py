@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab08 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 ORDER = "Both statements run before any message leaves the handler."
 SAME = "The value is the same."
 NUMBERS = "The numbers differ, but they still increase."

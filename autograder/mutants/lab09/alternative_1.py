@@ -4,8 +4,6 @@ The primary executes each request at once and holds back the reply. It replicate
 version number, so forwarding and state transfer are the same thing. A retried get is executed again.
 """
 
-from __future__ import annotations
-
 from ds101 import on
 from ds101.labs.lab09 import Ack, Reply, Request, Server, Transfer
 

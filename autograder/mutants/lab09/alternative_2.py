@@ -4,8 +4,6 @@ The only replicated state is a log of requests, from which each reply is compute
 lacks, in batches, and starts from an empty log in each view. Retries of replicated requests are answered immediately.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, on
 from ds101.labs.lab09 import Reply, Request, Server
 

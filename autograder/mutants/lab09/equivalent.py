@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab09 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 NEXT_TICK = "The next tick sends the same message, well within the deadline."
 
 EQUIVALENT = {

@@ -1,7 +1,5 @@
 """Mutants of lab09 that break the rules that no listed mutant breaks first."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from autograder.mutants import listed

@@ -5,8 +5,6 @@ and skips the write-back if a majority agrees. The available store keeps a dotte
 (Preguiça et al. 2010), and pulls from its peers in round-robin order.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ds101 import Message, Node, Timer, on

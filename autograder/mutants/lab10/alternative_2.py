@@ -4,8 +4,6 @@ The consistent store uses one message for both phases, which merges the sender's
 returns the result. The available store keeps every write with its context, and merges by taking the union.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 from ds101.labs.lab10 import (
     DEADLINE,

@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab10 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 COUNTERS = "The counters have other values, but they still increase."
 RETRIED = "The retry timer sends the messages, and the operation still meets its deadline."
 ORDER = "Both steps happen before the handler returns, which is when its messages leave."

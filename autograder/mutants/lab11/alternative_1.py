@@ -4,8 +4,6 @@ The news is a list, and gossip is push-pull. The counter is a set of uniquely na
 tombstones, but records how many additions it has seen from each node.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import on

@@ -4,8 +4,6 @@ One class serves all three tasks. It replicates a set of named events, and compu
 its peers in a shuffled order, two per round.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import on

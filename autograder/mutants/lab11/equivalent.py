@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab11 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 ORDER = "The write still completes before the handler's messages are sent."
 ANY_VALUE = "That value is never read."
 ONE_WAY = "News spreads fast enough without replies, and an extra reply is within the message limit."

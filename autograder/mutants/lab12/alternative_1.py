@@ -4,8 +4,6 @@ It reads its term from storage, stores each term's vote under its own key, sends
 heartbeats to each peer separately, and uses one class for all three tasks.
 """
 
-from __future__ import annotations
-
 from ds101 import on
 from ds101.labs.lab12 import ElectionTimeout, Heartbeat, HeartbeatDue, HeartbeatReply, Member, RequestVote, Vote
 

@@ -4,8 +4,6 @@ All durable state is one value. The election timer always runs, and a leader ign
 whenever the same candidate retries.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, on
 from ds101.labs.lab12 import ElectionTimeout, Heartbeat, HeartbeatDue, HeartbeatReply, Member, RequestVote, Vote
 

@@ -4,8 +4,6 @@ The timer is never reset or canceled. A heartbeat or a granted vote sets a flag,
 the flag is set. An election can therefore begin as late as the lab allows, after twice the maximum timeout.
 """
 
-from __future__ import annotations
-
 from ds101 import on
 from ds101.labs.lab12 import ElectionTimeout, Heartbeat, HeartbeatDue, HeartbeatReply, Member, RequestVote, Vote
 

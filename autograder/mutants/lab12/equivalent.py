@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab12 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 ORDER = "Both statements run before the handler sends anything."
 NO_VOTES = "A node gets votes only in a term in which it was a candidate, and only one node gets a majority."
 OPTIONAL_REPLY = "A stale leader also learns the higher term from that term's candidates and leader."

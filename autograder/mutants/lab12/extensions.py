@@ -3,8 +3,6 @@
 Each edit adds a subclass after one of the tasks and changes no existing line, so it can be combined with any mutant.
 """
 
-from __future__ import annotations
-
 
 def after_task(task: str, source: str) -> dict[str, str]:
     """Return the edit that inserts source code before the cell that checks a task."""

@@ -1,7 +1,5 @@
 """Mutants of lab12 that break the rules that no listed mutant breaks first."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from autograder.mutants import listed, retargeted
@@ -18,6 +16,7 @@ RESTART_AS_FOLLOWER = 'self.role = "follower"\n        self.await_leader()\n    
 TARGETED = [
     again("ignores its earlier vote", GRANTING),
     again("refuses equal logs", LOG_COMPARISON, STABILITY),
+    again("grants stale requests", STABILITY),
     again("swaps two fields", COUNTING),
     again("never starts an election", STABILITY),
     again("heartbeats do not reset the timer", STABILITY),
@@ -25,6 +24,7 @@ TARGETED = [
         "asks one peer: the others get no request",
         {f"self.broadcast({REQUEST})": f"self.send(self.peers[0], {REQUEST})"},
         COUNTING,
+        STABILITY,
     ),
     mutant(
         "leads after a restart: the role is stored",

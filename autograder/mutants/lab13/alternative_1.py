@@ -4,8 +4,6 @@ It does not use the lab's `Log`. Each entry has its own storage key, and stored 
 implements all four tasks.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101 import on

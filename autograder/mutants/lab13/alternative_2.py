@@ -4,8 +4,6 @@ All durable state is a single value. A new leader appends an entry of its own, s
 immediately. A leader that steps down redirects its waiting clients, and the election timer is always running.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

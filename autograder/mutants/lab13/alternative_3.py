@@ -4,8 +4,6 @@ The timer is never reset or canceled. A leader's message or a granted vote sets 
 unless the flag is set. An election can therefore take twice as long to begin as in the other designs.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ds101 import on

@@ -1,7 +1,5 @@
 """Generated changes to the solutions of lab13 that introduce no bug, each with the reason."""
 
-from __future__ import annotations
-
 SAME_HANDLER = "Both statements run before the handler returns and its messages leave."
 EXTRA_ELECTION = "This can cause an extra election, which the lab permits."
 TERMS_INCREASE = "Terms have different values, but they still increase."

@@ -3,8 +3,6 @@
 Each edit adds a subclass after one of the tasks and changes no existing line, so it can be combined with any mutant.
 """
 
-from __future__ import annotations
-
 from autograder.mutants.lab12.extensions import after_task
 
 # A node assumes that there is a leader when it starts. The reply to a pre-vote has the voter's own term.

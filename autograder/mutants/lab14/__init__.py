@@ -4,8 +4,6 @@ The text before the colon in each description is the mutant's name. Each solutio
 and this file adds the mutants of task 2 that are not wrong replies.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from autograder.mutants import listed

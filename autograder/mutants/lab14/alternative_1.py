@@ -29,7 +29,7 @@ class Shard:
     values: dict[str, str] = field(default_factory=dict)
     sessions: dict[str, tuple[int, str | None]] = field(default_factory=dict)  # Each client's last write and result.
 
-    def copy(self) -> "Shard":
+    def copy(self) -> Shard:
         return replace(self, values=dict(self.values), sessions=dict(self.sessions))
 
     def has_executed(self, request: Request) -> bool:

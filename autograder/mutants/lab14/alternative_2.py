@@ -8,8 +8,6 @@ heartbeats. Backups probe the primary, and one periodic tick drives all timeouts
 each group has one deduplication table.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from math import inf

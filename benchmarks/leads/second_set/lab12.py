@@ -1,7 +1,5 @@
 """Held-out bugs in the reference solution of lab12."""
 
-from __future__ import annotations
-
 from autograder.mutants import listed
 
 BUGS = [

@@ -1,7 +1,5 @@
 """Held-out bugs in the reference solution of lab13."""
 
-from __future__ import annotations
-
 from autograder.mutants import listed
 
 BUGS = [

@@ -6,8 +6,6 @@ not exist yet. Choosing the offset and storing the message are a single step, so
 could skip.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from node import KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, Message, Node, RpcError

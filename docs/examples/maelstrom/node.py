@@ -4,8 +4,6 @@ A program receives one JSON message per line on standard input, and sends messag
 Logs go to standard error. See echo.py for the smallest example.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import sys

@@ -40,12 +40,11 @@ const exercises = new Map(); // The exercises, by the indexes of their checks.
 for (const [index, answer] of cells.entries()) {
   const check = checkOf(index, page.cells);
   if (check < 0) continue;
-  const { inputs } = page.cells[check];
-  exercises.set(check, new Exercise({ answer, check: cells[check], inputs, cells: cells.slice(0, check + 1) }));
+  exercises.set(check, new Exercise({ answer, id: page.cells[check].id, cells: cells.slice(0, check + 1) }));
 }
 const runner = new ChapterRunner(cells, page.files, progress);
 let queue = Promise.resolve();
-labelOutdated(cells, page.cells);
+showChanges();
 addFinishedBoxes(page);
 const levels = [...document.querySelectorAll(".ds101-puzzle")].map(({ dataset }) => dataset.level);
 document.querySelector("article h1").after(
@@ -96,7 +95,7 @@ function editable(index, id, label, source) {
   if (check >= 0) cell.onCheck = () => runInView(check);
   editors.set(key, cell);
   const draft = drafts.get(key);
-  if (draft !== null) showDraft(cell, draft, "This is your edited version, which has not been run yet.");
+  if (draft !== null) showDraft(cell, draft, "This is your edited version.");
   for (const recording of cell.recording?.querySelectorAll(NEEDS_PYTHON) ?? []) awaitAction(cell, index, recording);
   return cell;
 }
@@ -188,7 +187,7 @@ function enqueue(index) {
   showStatus(index, "Waiting for another cell…");
   queue = queue.then(async () => {
     if (cell.ticket !== ticket) return;
-    const status = await run(index).catch((error) => `The cell could not be run: ${error.message}`);
+    const status = await run(index).catch((error) => (error.isShown ? "Not run." : `Not run: ${error.message}`));
     showChanges();
     if (cell.ticket !== ticket) return;
     for (const each of involved(index)) each.busy = false;
@@ -210,21 +209,23 @@ async function run(target) {
   const exercise = exercises.get(target);
   showStatus(target, "Starting…");
   await exercise?.begin();
+  showChanges();
   if (!cell.busy) return ""; // It was stopped while the panel's script was downloading.
   (exercise?.panel.head ?? cell.toolbar).after(progress);
   let hadFocus = false;
   const result = await runner.run(target, predictions(), (index, sources) => {
     const current = cells[index];
-    exercise?.record(sources);
+    // The check uses the code that is there once Python has started, which may differ from the code at the click.
+    if (exercise) cell.ranWith = sources;
     const isOwn = involved(target).includes(current);
     showStatus(target, isOwn ? "Running…" : `Running ${current.label.toLowerCase()}, which this cell needs…`);
     // An earlier cell keeps its recorded output unless the user has changed it or run it before.
     if (!isOwn && !current.edited && current.output?.hidden !== false) return undefined;
     if (!isOwn) current.showStatus(`Run because ${cell.label.toLowerCase()} needs it.`);
     hadFocus = Boolean(current.recording?.contains(document.activeElement));
-    current.ranWith = sources;
+    current.ranWith = sources.slice(0, index + 1);
     const output = current.replaceOutput();
-    labelOutdated(cells, page.cells);
+    showChanges();
     return output;
   });
   if (result.stopped && exercise) cell.output.replaceChildren(); // Its card would still say that the check is running.

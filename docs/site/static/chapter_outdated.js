@@ -3,18 +3,22 @@
 import { element } from "./cell.js";
 
 const RECORDED = "This output was recorded with the original code. Run the cell to see your own result.";
-const EARLIER = "The code has changed since this output. Run the cell again to update it.";
+const earlier = (label) => `The code has changed since this output, in ${label}. Run this cell again to update it.`;
 
-// `entries` has each cell's data from chapter_pages.py. A cell that has run keeps all sources of that time in `ranWith`.
+// `entries` has each cell's data from chapter_pages.py. A cell that has run keeps the sources up to its own in `ranWith`.
 export function labelOutdated(cells, entries) {
   for (const [index, cell] of cells.entries()) {
     if (!cell.output) continue;
     const { inputs, check } = entries[index];
     const isLive = !cell.output.hidden;
     const hasResult = isLive ? cell.output.hasChildNodes() : cell.recording && !check;
-    const hasChanged = (input) => cells[input].source !== (isLive ? cell.ranWith[input] : cells[input].original);
-    cell.host.querySelector(".ds101-outdated")?.remove();
-    if (!hasResult || !inputs.some(hasChanged)) continue;
-    (cell.recording ?? cell.output).before(element("p", { className: "ds101-outdated" }, isLive ? EARLIER : RECORDED));
+    const hasChanged = ({ source, original }, other) => source !== (isLive ? cell.ranWith?.[other] : original);
+    // An edit can make any earlier cell an input. A recording's label is quiet unless its original inputs have changed.
+    const changed = cells.slice(0, index + 1).findLast(hasChanged);
+    cell.note?.remove();
+    if (!hasResult || !changed) continue;
+    const className = isLive || inputs.some((input) => cells[input].edited) ? "ds101-outdated" : "ds101-recording-note";
+    cell.note = element("p", { className }, isLive ? earlier(changed.label.toLowerCase()) : RECORDED);
+    (isLive ? cell.output : cell.recording).before(cell.note); // The live output of a check is in its panel.
   }
 }

@@ -33,11 +33,11 @@ function finishedBox(part, text) {
 
 function changedRecord({ start, whole }, isChecked) {
   if (whole) return { ...loadProgress(), finished: isChecked };
-  const { finished, stops = [] } = loadProgress();
+  const { finished, stops = [], solved } = loadProgress();
   // A finished chapter includes all of its stops, and unchecking one of them leaves the others finished.
   const starts = finished ? [...boxes.values()].filter((part) => !part.whole).map((part) => part.start) : stops;
   const others = starts.filter((other) => other !== start);
-  return { stops: isChecked ? [...others, start] : others };
+  return { stops: isChecked ? [...others, start] : others, solved };
 }
 
 function updateBoxes() {

@@ -2,10 +2,11 @@
 
 const library = (module) => `__import__("importlib").import_module("ds101.${module}")`;
 const pythonValue = (value) => `__import__("json").loads(${JSON.stringify(JSON.stringify(value))})`;
+const ANALYSIS = library("browser.dependencies");
 
 export class ChapterRunner {
   #python;
-  #runs = new Map(); // For each cell whose definitions are current: its source, its names, and when it ran.
+  #runs = new Map(); // For each cell whose definitions are current: the code up to it, its names, and when it ran.
   #bound = new Map(); // For each cell that has run, even with an error: the names that it may have defined.
   #clock = 0;
   #stopped = false;
@@ -33,12 +34,14 @@ export class ChapterRunner {
       const cells = this.cells.slice(0, target + 1);
       const sources = cells.map((cell) => cell.source),
         originals = cells.map((cell) => cell.original);
-      const plan = await this.#evaluate(
-        `${library("browser.dependencies")}.plan(*${pythonValue([sources, originals])})`,
-      );
+      const plan = await this.#evaluate(`${ANALYSIS}.plan(*${pythonValue([sources, originals])})`);
+      const planned = pythonValue(plan.map(({ index }) => sources[index]));
+      const used = await this.#evaluate(`[name for code in ${planned} for name in ${ANALYSIS}.names_in(code).uses]`);
+      const missing = used.filter((name) => !plan.some((step) => step.binds.includes(name)));
       for (const { index, needs, binds } of plan) {
-        if (index !== target && this.#isCurrent(index, sources[index], needs)) continue;
-        const changed = [...binds, ...(await this.#forget(index, plan))];
+        const code = JSON.stringify(sources.slice(0, index + 1));
+        if (index !== target && this.#isCurrent(index, code, needs)) continue;
+        const changed = [...binds, ...(await this.#forget(index, plan, missing))];
         this.#bound.set(index, binds);
         // Even a cell that fails may have replaced some names.
         for (const [other, run] of this.#runs)
@@ -47,7 +50,7 @@ export class ChapterRunner {
         const result = await this.#python.run(sources[index], { name: cells[index].label, output });
         if (result.stopped || result.failed) return { stopped: true };
         if (!result.ok) return { failed: index, error: result.error };
-        this.#runs.set(index, { source: sources[index], binds, time: ++this.#clock });
+        this.#runs.set(index, { code, binds, time: ++this.#clock });
       }
       return { ok: true };
     } catch (error) {
@@ -61,17 +64,19 @@ export class ChapterRunner {
     this.#python?.stop();
   }
 
-  // Deletes and returns the names from a cell's previous run. Otherwise, a check would find a class that was renamed.
-  async #forget(index, plan) {
+  // Deletes and returns the names from a cell's previous run, and the `missing` ones that any other cell has left behind.
+  // Otherwise, a check would find a class that was renamed, or a function that was deleted or is defined further down.
+  async #forget(index, plan, missing) {
     const kept = plan.filter((step) => step.index < index).flatMap((step) => step.binds);
-    const names = (this.#bound.get(index) ?? []).filter((name) => !kept.includes(name));
+    const leftovers = [...this.#bound.values()].flat().filter((name) => missing.includes(name));
+    const names = [...(this.#bound.get(index) ?? []), ...leftovers].filter((name) => !kept.includes(name));
     if (names.length) await this.#evaluate(`[globals().pop(name, None) is None for name in ${pythonValue(names)}]`);
     return names;
   }
 
-  #isCurrent(index, source, needs) {
+  #isCurrent(index, code, needs) {
     const run = this.#runs.get(index);
-    return run?.source === source && needs.every((need) => this.#runs.get(need)?.time < run.time);
+    return run?.code === code && needs.every((need) => this.#runs.get(need)?.time < run.time);
   }
 
   async #evaluate(expression) {

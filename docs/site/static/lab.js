@@ -3,7 +3,7 @@
 import { button, EditableCell, element } from "./cell.js";
 import { listLeftovers } from "./draft_notes.js";
 import { Drafts } from "./drafts.js";
-import { fingerprint } from "./fingerprint.js";
+import { fingerprint, hasChanged } from "./fingerprint.js";
 import { Panel } from "./lab_panel.js";
 import { Runner } from "./lab_runner.js";
 import { isOutdated, labDraftPrefix, loadProgress, saveProgress, showProgress } from "./progress.js";
@@ -11,7 +11,6 @@ import { isOutdated, labDraftPrefix, loadProgress, saveProgress, showProgress } 
 const SAVED = "Your work is saved in this browser.";
 const NOT_SAVED =
   "Your work cannot be saved, because this browser’s storage is blocked or full. Download the notebook before you leave.";
-const OUTDATED = "The code has changed since your last run. Run the check again for a score.";
 const CALLS_CHECK = /^check(_warm_up)?\(/m;
 const LABELS = {
   task: "Code for",
@@ -105,7 +104,9 @@ function checkFor(answer, ownCheck) {
 function saveScore({ key }, points, code) {
   const checks = cells.filter(({ role }) => role === "check");
   const editable = code.filter((cell) => cell.key);
-  const checked = { keys: editable.map((cell) => cell.key), fingerprint: fingerprint(editable.map(draftText)) };
+  const keys = editable.map((cell) => cell.key);
+  const edits = editable.map(draftText);
+  const checked = { keys, fingerprint: fingerprint(edits), parts: edits.map(fingerprint) };
   // An earlier version of the lab may have had other checks.
   const updated = (saved, value) =>
     Object.fromEntries(checks.map((check) => [check.key, check.key === key ? value : saved?.[check.key]]));
@@ -129,10 +130,17 @@ function showScores() {
   for (const check of cells.filter(({ role, panel }) => role === "check" && panel.element.hidden)) {
     const points = record.scores?.[check.key];
     let status = `Your last run scored ${points} of ${check.points} points.`;
-    if (isOutdated(record, check.key, (key) => draft.get(key))) status = OUTDATED;
+    if (isOutdated(record, check.key, (key) => draft.get(key))) status = outdatedNote(record.checked[check.key]);
     check.view.showStatus(points === undefined ? "" : status);
   }
   showProgress();
+}
+
+// A score from release 2.0.0 or earlier has no `parts`, so its note cannot name the cell.
+function outdatedNote({ keys, parts = [] }) {
+  const edited = cells.findLast(({ key }) => hasChanged(parts[keys.indexOf(key)], draft.get(key)));
+  const place = edited ? ` You edited “${edited.label}”.` : "";
+  return `The code has changed since your last run.${place} Run the check again for a score.`;
 }
 
 function addScratchCell(after, { key, heading }) {

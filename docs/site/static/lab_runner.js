@@ -4,7 +4,7 @@ import { reveal } from "./reveal.js";
 
 const PREREQUISITES = ["fixed", "setup", "task"];
 const WAITING = "The new check starts when the current run finishes, or when you stop it.";
-const CHANGED = "The code has changed since this ran.";
+const changeNote = ({ label }) => `The code has changed since this ran. You edited “${label}”.`;
 
 export class Runner {
   #cells;
@@ -22,7 +22,7 @@ export class Runner {
   check(target) {
     const run = this.#current;
     if (!run) return this.run(target, { shouldScroll: false });
-    if (run.target === target && !(run.hasBegun && this.#hasChanged(target))) return target.panel.open();
+    if (run.target === target && !(run.hasBegun && this.#changedCell(target))) return target.panel.open();
     run.next?.view.showStatus("");
     run.next = target;
     for (const { view } of [target, run.target]) view.showStatus(WAITING);
@@ -53,7 +53,7 @@ export class Runner {
       const status = await this.#python.withRetry(() => this.#execute(run));
       if (!run.stopped) this.#report(target, status);
     } catch (error) {
-      if (!run.stopped) target.view.showStatus(`Python could not run this cell: ${error.message}`);
+      if (!run.stopped) target.view.showStatus(error.isShown ? "Not run." : `Not run: ${error.message}`);
     } finally {
       if (this.#current === run) this.#finish();
     }
@@ -77,22 +77,21 @@ export class Runner {
   // Compares each result with the current code. The cell that was `edited` says so itself.
   showChanges(edited) {
     for (const cell of this.#cells.filter(({ result }) => result)) {
-      const hasChanged = this.#hasChanged(cell);
-      if (cell.panel) cell.panel.isStale = hasChanged;
-      if (cell === edited || cell.result.status === undefined) continue;
-      cell.view?.showStatus(hasChanged ? CHANGED : cell.result.status);
+      if (cell.panel) cell.panel.isStale = Boolean(this.#changedCell(cell));
+      if (cell !== edited && cell.result.status !== undefined) this.#report(cell, cell.result.status);
     }
   }
 
   // A cell's `result` has copies of the cells that produced it, and its `status` once it has finished.
-  #hasChanged(cell) {
+  #changedCell(cell) {
     const current = [...this.#prerequisites(cell), cell];
-    return Boolean(cell.result?.code.some(({ text }, index) => text !== current[index].text));
+    return cell.result?.code.findLast(({ text }, index) => text !== current[index].text);
   }
 
   #report(cell, status) {
     if (cell.result) cell.result.status = status;
-    cell.view?.showStatus(this.#hasChanged(cell) ? CHANGED : status);
+    const changed = this.#changedCell(cell);
+    cell.view?.showStatus(changed ? changeNote(changed) : status);
   }
 
   // Returns the status of a run that did not finish. Removes its card, which would still say that the check is running.

@@ -24,7 +24,7 @@ export async function decode(encoded) {
     const reader = inChunks(bytes).pipeThrough(new DecompressionStream("deflate")).getReader();
     const decoder = new TextDecoder("utf-8", { fatal: true });
     let code = "";
-    for (let size = 0; ; ) {
+    for (let size = 0; ;) {
       const { done, value } = await reader.read();
       if (done) return code + decoder.decode();
       size += value.length;

@@ -220,8 +220,7 @@ async function execute(action) {
     if (job !== thisJob) return;
   } catch (error) {
     if (job !== thisJob) return;
-    // The client has already explained a failure of Python itself.
-    showStatus(byId("loading").querySelector(".failed") ? "The run could not finish." : error.message, "error");
+    showStatus(error.isShown ? "The run could not finish." : error.message, "error");
   }
   setJob(null);
   byId("results").scrollIntoView({ block: "nearest" });

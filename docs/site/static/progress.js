@@ -26,9 +26,10 @@ export function chosenPath() {
   }
 }
 
-// A chapter's record is {finished, stops}, with the heading at which each finished stop begins, or "" for the top.
+// A chapter's record is {finished, stops, solved}. `stops` has the heading at which each finished stop begins, or ""
+// for the top, and `solved` has the fingerprint of the edits that passed each exercise's check.
 // A lab's record is {scores, checked, total}. For each check, `scores` has its latest score, and `checked` has the
-// `keys` of the cells that it ran and the `fingerprint` of their drafts.
+// `keys` of the cells that it ran and the `fingerprint` of their drafts, which `parts` has for each cell.
 export function loadProgress(unit = unitAt(location)) {
   try {
     const record = JSON.parse(localStorage.getItem(PREFIX + unit)) ?? {};

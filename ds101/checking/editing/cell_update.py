@@ -1,7 +1,5 @@
 """Put the sections of a student's Python file into the cells of the lab's notebook."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterable, Iterator

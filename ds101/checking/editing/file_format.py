@@ -3,8 +3,6 @@
 Only the cells that nbgrader names have a name in the file, so the student can add and remove all other markers.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import warnings
@@ -67,7 +65,7 @@ def statements_in(code: str) -> list[ast.stmt]:
     """Return the statements of a cell, or none if it is not valid."""
     try:
         return _parse(code)
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return []
 
 
@@ -91,7 +89,7 @@ def split_sections(text: str) -> Iterator[Section]:
 def _without_main_block(section: Section, file: Path) -> Section:
     try:
         statements = _parse("\n" * section.offset + section.code)
-    except (SyntaxError, ValueError) as error:  # Python 3.11 raises `ValueError` for a null byte.
+    except (SyntaxError, ValueError) as error:  # A lone surrogate raises `ValueError`.
         line = getattr(error, "lineno", 0) or section.offset + 1
         raise Mistake(f"{file}:{line}: This is not valid Python: {getattr(error, 'msg', error)}.") from None
     if statements and section.code[0].isspace():

@@ -4,12 +4,10 @@ The notebook cannot record them, because its metadata would come along with a no
 version is kept in full, because overwriting the file with an old one, or with a partner's, looks just like an edit.
 """
 
-from __future__ import annotations
-
 import glob
 from pathlib import Path
 
-from ds101.labs.saved_files import FOLDER, create_saved_file
+from ds101.labs.saved_files import FOLDER, unwritten, write_saved_file
 
 
 class FileHistory:
@@ -25,11 +23,7 @@ class FileHistory:
         return {name.removeprefix(self._prefix).removesuffix(".txt") for name in names}
 
     def keep(self, digest: str, text: str) -> Path | None:
-        """Add a version unless it is known, and return its path, or None if it cannot be written."""
+        """Make sure that a version is saved in full, and return its path, or None if it cannot be written."""
         path = self._folder / f"{self._prefix}{digest}.txt"
-        try:
-            if not path.is_file():
-                create_saved_file(path, text.encode(errors="backslashreplace"))
-        except OSError:
-            return None
-        return path
+        write_saved_file(path, text.encode(errors="backslashreplace"))
+        return None if path in unwritten else path

@@ -6,13 +6,12 @@ also true after an editor has saved an old version of the notebook. A file that 
 not which one, so the student gets a warning and a copy.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import platform
 import shutil
 import sys
+import time
 import tokenize
 from contextlib import suppress
 from hashlib import sha256
@@ -20,9 +19,19 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from ds101.atomic_write import atomic_write
+from ds101.atomic_write import atomic_write, write_file
+from ds101.checking.damaged_files import damage_report, read_intact
 from ds101.checking.editing.cell_update import Cell, end_of_warm_up, late_definitions, sections_of, updated_cells
-from ds101.checking.editing.file_format import LINK, WITHOUT_WARM_UP, Section, file_text, link_line, read_sections
+from ds101.checking.editing.file_format import (
+    LINK,
+    WITHOUT_WARM_UP,
+    Section,
+    file_text,
+    link_line,
+    marker,
+    read_sections,
+    statements_in,
+)
 from ds101.checking.editing.file_history import FileHistory
 from ds101.errors import Mistake
 from ds101.labs.replays.text import check_command
@@ -57,15 +66,22 @@ def linked_notebook(file: Path) -> Path | None:
 
 def create_starter(notebook: Path) -> Path | None:
     """Write a notebook's code to a new file next to it, and return that file, or None if the lab has no task cells."""
-    cells = _read(notebook)[1]["cells"]
-    if not sections_of(cells):
+    if not (starter := _starter(notebook)):
         return None
     if (recorded := _recorded_file(notebook)) and (original := _named_notebook(recorded)):
         raise Mistake(
             f"{recorded} has the code for {original.name}. To use it for {notebook.name}, change the name at its top."
         )
-    start = end_of_warm_up(cells)
-    return _create(notebook.with_suffix(".py"), _as_file(notebook, cells[:start], cells[start:]))
+    return _create(notebook.with_suffix(".py"), starter)
+
+
+def finish_starter(file: Path, notebook: Path) -> None:
+    """Finish a starter that a full disk cut short up to ds101 2.0.0. Copying it would cut the notebook's code too."""
+    with suppress(OSError):  # The check explains why the file cannot be read.
+        link = LINK.search(text := _text_of(file))
+        is_new = link and not FileHistory(file, link["digest"] or "").digests()  # Later, a missing end is an edit.
+        if is_new and text != (starter := _starter(notebook)) and _is_start_of(file, starter):
+            _create(file, starter)
 
 
 def outdated_warning(lab: str, notebook: Path) -> str:
@@ -78,7 +94,7 @@ def outdated_warning(lab: str, notebook: Path) -> str:
         return ""
     with suppress(Mistake, OSError):  # The command explains what is wrong with the file.
         text = _text_of(file)
-        _, cells = _split_warm_up(_read(notebook)[1]["cells"], text)
+        _, cells = _split_warm_up(read_intact(notebook)[1]["cells"], text)
         updated = updated_cells(cells, read_sections(text, file), file)
         if _digest([cell for cell, _ in updated]) == _digest(cells):
             return ""
@@ -88,12 +104,18 @@ def outdated_warning(lab: str, notebook: Path) -> str:
     return f"{problem} Run `ds101 check {lab}` before you submit, and then reopen the notebook."
 
 
-def progress_note(lab: str, notebook: Path) -> str:
-    """Return what a list of the student's progress should say about a notebook's Python file, if it has one."""
-    if warning := outdated_warning(lab, notebook):
-        return f"Warning: {warning}"
-    file = linked_file(notebook)
-    return f"Its code is from {file.name}. To update these points, run and save the notebook." if file else ""
+def read_linked(file: Path, notebook: Path) -> str:
+    """Return the text of a notebook's Python file. This raises `Mistake` if either of them is damaged."""
+    text: str = read_intact(file)[1]
+    named = [section for section in sections_of(read_intact(notebook)[1]["cells"]).values() if section.name]
+    for last in named[-1:]:
+        # An edit may remove the last marker or break the code below it, but it seldom leaves exactly a beginning.
+        _, has_marker, tail = text.partition(marker(last.name))
+        ends_early = not tail.endswith("\n") and last.code.startswith(tail.strip()) and not statements_in(tail)
+        if ends_early and (has_marker or last.code.partition("\n")[0] not in text):
+            cause = "is cut off before the end of its last task" if text.strip() else "is empty"
+            raise Mistake(damage_report(file, f"is damaged: it {cause}."))
+    return text
 
 
 def warning_in_folder(lab: str, folder: Path) -> str:
@@ -120,7 +142,7 @@ def copy_code(
     if link is None:
         raise Mistake(f"{file} lacks its first line, `{link_line(notebook)}`. Put it back.\n{_start_over(lab, file)}")
     sections = read_sections(text, file)
-    original, content = _read(notebook)
+    original, content = read_intact(notebook)
     warm_up, old_cells = _split_warm_up(content["cells"], text)
     updated = updated_cells(old_cells, sections, file)
     new_cells = [cell for cell, _ in updated]
@@ -138,14 +160,16 @@ def copy_code(
         if not may_be_own and not force:
             raise _conflict(lab, file, notebook, was_copied=old == copied, in_both=new != copied)
         previous = _as_file(notebook, warm_up, old_cells)
-        backup = history.keep(old, previous) if may_be_own else None
-        if not is_own or backup is None:
+        backup = history.keep(old, previous) if is_own else None
+        if backup is None:
             backup = _create(notebook.with_suffix(".replaced.txt"), previous)
             notes.append(f"Warning: The notebook's previous code may not be from {file.name}. A copy is in {backup}.")
         elif text.count(STUB) > previous.count(STUB):
             notes.append(f"Warning: {file.name} has more stubs than before. The previous code is in {backup}.")
         else:
             notes.append(f"Its previous code is in {backup}.")
+        if is_own:  # After an interruption, the next check must recognize the notebook's code.
+            history.keep(new, _as_file(notebook, warm_up, new_cells))
 
     new_record = {"name": file.name, "digest": new, "python": platform.python_version()}
     if old != new or record != new_record:
@@ -153,7 +177,9 @@ def copy_code(
         content["metadata"][METADATA] = new_record
         _record_python(content["metadata"])
         _replace(notebook, original, content)
-    history.keep(new, _as_file(notebook, warm_up, new_cells))
+    if latest := history.keep(new, _as_file(notebook, warm_up, new_cells)):
+        with suppress(OSError):  # The date shows which version to restore, also after a return to an earlier one.
+            os.utime(latest, ns=(time.time_ns(),) * 2)
 
     if end_of_warm_up(new_cells):
         notes.append("This command does not check the warm-up. To see its steps, reload the notebook and run it there.")
@@ -165,6 +191,17 @@ def _split_warm_up(cells: list[Cell], text: str) -> tuple[list[Cell], list[Cell]
     """Return the first cells, which a file with this text leaves to the notebook, and the remaining cells."""
     start = end_of_warm_up(cells) if WITHOUT_WARM_UP in text else 0
     return cells[:start], cells[start:]
+
+
+def _starter(notebook: Path) -> str:
+    cells = read_intact(notebook)[1]["cells"]
+    start = end_of_warm_up(cells)
+    return _as_file(notebook, cells[:start], cells[start:]) if sections_of(cells) else ""
+
+
+def _is_start_of(file: Path, text: str) -> bool:
+    # A character that was cut in two is read as the replacement character.
+    return file.is_file() and text.startswith(_text_of(file).removesuffix("\N{REPLACEMENT CHARACTER}"))
 
 
 def _as_file(notebook: Path, warm_up: list[Cell], cells: list[Cell]) -> str:
@@ -232,29 +269,15 @@ def _digest(cells: list[Cell]) -> str:
     return sha256(json.dumps(code).encode()).hexdigest()[:12]
 
 
-def _read(notebook: Path) -> tuple[bytes, dict[str, Any]]:
-    try:
-        data = notebook.read_bytes()
-        content = json.loads(data)
-        content.setdefault("metadata", {})
-        sections_of(content["cells"])  # This fails on a malformed cell.
-    except OSError as error:
-        raise Mistake(f"{notebook} cannot be read: {error.strerror}.") from None
-    except (ValueError, LookupError, TypeError, AttributeError):
-        raise Mistake(f"{notebook} is not a valid Jupyter notebook.") from None
-    return data, content
-
-
 def _create(path: Path, text: str) -> Path:
-    """Write a new file, with a number in its name if the name is taken."""
+    """Write a new file, with a number in its name if anything but an earlier attempt has taken the name."""
     names = (path.with_stem(f"{path.stem}-{number}") if number > 1 else path for number in count(1))
-    free = next(name for name in names if not os.path.lexists(name))
     try:
-        with free.open("x", encoding="utf-8", errors="backslashreplace") as stream:
-            stream.write(text)
+        path = next(name for name in names if not os.path.lexists(name) or _is_start_of(name, text))
+        write_file(path, text.encode(errors="backslashreplace"))
     except OSError as error:
-        raise Mistake(f"{free} cannot be written: {error.strerror}.") from None
-    return free
+        raise Mistake(f"{path} cannot be written: {error.strerror}.") from None
+    return path
 
 
 def _replace(notebook: Path, original: bytes, content: dict[str, Any]) -> None:

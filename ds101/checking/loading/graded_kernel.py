@@ -3,8 +3,6 @@
 This file is run by its path. With `-m`, a submitted `ds101.py` or `random.py` would shadow the real module.
 """
 
-from __future__ import annotations
-
 import gc
 import runpy
 import sys

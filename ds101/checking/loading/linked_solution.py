@@ -1,13 +1,11 @@
 """Check a linked Python file by way of its notebook, so that the score is that of the code that will be graded."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 
 from ds101.checking.editing.file_format import Section
-from ds101.checking.editing.linked_file import copy_code, linked_notebook, outdated_warning
-from ds101.checking.loading.source_cells import Cell, code_cell, read_cells
+from ds101.checking.editing.linked_file import copy_code, finish_starter, linked_notebook, outdated_warning, read_linked
+from ds101.checking.loading.source_cells import Cell, code_cell
 from ds101.errors import Mistake
 
 
@@ -35,7 +33,8 @@ def prepare(lab: str, path: Path, *, force: bool = False) -> Solution:
             "Put them together, or correct the notebook's name at the top of the file."
         )
     try:
-        text = read_cells(path)[0].source
+        finish_starter(path, notebook)
+        text = read_linked(path, notebook)
         updated, notes = copy_code(lab, path, text, notebook, force=force)
     except Mistake as mistake:
         raise Mistake(f"{mistake}\nNothing was checked, and {notebook.name} was not updated.") from None

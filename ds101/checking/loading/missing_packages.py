@@ -4,8 +4,6 @@ The names that the import would have bound become placeholders that raise `Modul
 lets the grader distinguish a solution that needs a missing package from a buggy one.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re
@@ -51,8 +49,9 @@ def _guard(statement: ast.stmt) -> Iterator[ast.stmt]:
             for alias in names:
                 bound_name = (alias.asname or alias.name).split(".")[0]
                 yield _try(ast.copy_location(ast.Import([alias]), statement), [bound_name])
-        case ast.ImportFrom(module, names) if module != "__future__":
-            yield _try(statement, [alias.asname or alias.name for alias in names if alias.name != "*"])
+        case ast.ImportFrom(module, names, level) if module != "__future__":
+            eager = ast.copy_location(ast.ImportFrom(module, names, level), statement)  # `try` forbids a lazy import.
+            yield _try(eager, [alias.asname or alias.name for alias in names if alias.name != "*"])
         case ast.Expr(ast.Call(ast.Attribute(attr="run_line_magic"))):  # For example, %matplotlib inline.
             yield _try(statement, [], "Exception")
         case _:

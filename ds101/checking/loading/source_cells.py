@@ -5,14 +5,11 @@ r"""Read the code of a notebook or a Python file, and parse it as a kernel would
 (['pass', 'x = size % 4'], [1])
 """
 
-from __future__ import annotations
-
 import ast
-import json
-import tokenize
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ds101.checking.damaged_files import read_intact
 from ds101.checking.loading.released_cells import is_unedited
 from ds101.errors import Mistake
 from ds101.introspection.cell_syntax import parse_source
@@ -45,20 +42,11 @@ def read_cells(path: Path) -> list[Cell]:
     Raises:
         Mistake: If the file cannot be read, or is not a valid notebook.
     """
-    try:
-        if path.suffix.lower() != ".ipynb":
-            with tokenize.open(path) as file:
-                return [Cell(file.read(), str(path))]
-        data = path.read_bytes()
-    except OSError as error:
-        raise Mistake(f"{path} cannot be read: {error.strerror}.") from None
-    except (SyntaxError, UnicodeDecodeError):
-        raise Mistake(f"{path} is not UTF-8 text. Save it with the UTF-8 encoding.") from None
-    try:
-        cells = enumerate(json.loads(data)["cells"], start=1)
-        return [code_cell(cell, f"{path} (cell {number})") for number, cell in cells if cell["cell_type"] == "code"]
-    except (ValueError, KeyError, TypeError, AttributeError):
-        raise Mistake(f"{path} is not a valid Jupyter notebook.") from None
+    _, content = read_intact(path)
+    if isinstance(content, str):
+        return [Cell(content, str(path))]
+    cells = enumerate(content["cells"], start=1)
+    return [code_cell(cell, f"{path} (cell {number})") for number, cell in cells if cell["cell_type"] == "code"]
 
 
 def code_cell(cell: dict[str, Any], name: str) -> Cell:

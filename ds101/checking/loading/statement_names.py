@@ -5,8 +5,6 @@ r"""The global names that each statement of a cell defines, changes and reads, f
 ({'scale'}, {'FACTOR'}, {'UNIT'})
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import warnings
@@ -20,8 +18,9 @@ from ds101.introspection.cell_syntax import RUN_FILE, parse_source
 
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.While, ast.Try, ast.Match)
+LEAVES = (ast.Constant, ast.expr_context, ast.operator, ast.cmpop)  # Skipping these saves half of the visits.
 MUTATOR = re.compile(r"(add|append|extend|insert|update|set|register|remove|discard|pop|clear|sort|reverse)\w*")
-IMPORT_TEXT = re.compile(r"^[ \t]*(?:from|import)\b[^(\n]*(?:\([^)]*)?", re.MULTILINE)
+IMPORT_TEXT = re.compile(r"^[ \t]*(?:lazy[ \t]+)?(?:from|import)\b[^(\n]*(?:\([^)]*)?", re.MULTILINE)
 REFLECTION = frozenset({"globals", "eval", "exec"})  # These functions reach names that are given as strings.
 WORD = re.compile(r"\w+")
 MAX_REMEMBERED = 256  # cells
@@ -69,7 +68,7 @@ def statements_in(source: str) -> tuple[Statement, ...]:
         with warnings.catch_warnings(action="ignore"):  # Python warns when it runs the cell.
             nodes, _ = parse_source(source, "cell", in_notebook=True)
             return tuple(map(statement_of, nodes))
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         imported = WORD.findall(" ".join(IMPORT_TEXT.findall(source)))
         return (Statement(changes=set(definitions_in(source)), may_define=set(imported)),)
 
@@ -112,22 +111,28 @@ def _owners(*expressions: ast.expr) -> Iterator[str]:
 
 def _names_in_types(statement: ast.stmt) -> Iterator[str]:
     """Yield the names in annotations, even in quoted ones, and those that the body of a local class reads."""
-    for node in ast.walk(statement):
+    nodes: list[ast.AST] = [statement]
+    for node in nodes:  # Most nodes are in expressions, which contain neither, so `ast.walk` would be slow.
+        nodes += (child for child in ast.iter_child_nodes(node) if not isinstance(child, ast.expr))
         if isinstance(node, ast.ClassDef) and node is not statement:
             yield from _Scope(node.body).names.reads
-        if annotation := getattr(node, "annotation", None) or getattr(node, "returns", None):
+        if annotation := getattr(node, "annotation", None) or getattr(node, "returns", None) or _aliased(node):
             yield from WORD.findall(re.sub(r"(?<=Literal)\[.*?\]|\.\w+", "", ast.unparse(annotation)))
+
+
+def _aliased(node: ast.AST) -> ast.expr | None:
+    return node.value if isinstance(node, ast.TypeAlias) else None
 
 
 class _Scope:
     """A walk through the code that runs at once, in the order of its execution. It leaves out function bodies."""
 
-    def __init__(self, nodes: Iterable[ast.AST]) -> None:
+    def __init__(self, nodes: Iterable[ast.AST | None]) -> None:
         self.names = Statement()
         self._visit(*nodes)
 
     def _visit(self, *nodes: ast.AST | None) -> None:
-        for node in filter(None, nodes):
+        for node in (node for node in nodes if node and not isinstance(node, LEAVES)):
             self._record_effect(node)
             self._descend(node)
             self._record_name(node)
@@ -145,6 +150,8 @@ class _Scope:
                 self._enter(*node.generators, node.elt)
             case ast.DictComp():
                 self._enter(*node.generators, node.key, node.value)
+            case ast.TypeAlias():
+                self._visit(node.name)
             case ast.AnnAssign(value=None):
                 self._visit(node.annotation)
             case ast.AugAssign(target=ast.Name(name)):
@@ -154,7 +161,7 @@ class _Scope:
                 first = getattr(node, "value", None) or getattr(node, "iter", None)
                 self._visit(*sorted(ast.iter_child_nodes(node), key=lambda child: child is not first))
 
-    def _enter(self, *nodes: ast.AST) -> None:
+    def _enter(self, *nodes: ast.AST | None) -> None:
         inner = _Scope(nodes).names
         self.names.reads |= inner.reads - self.names.defines
         self.names.changes |= inner.changes - inner.defines

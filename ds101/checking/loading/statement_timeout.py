@@ -1,14 +1,12 @@
 """A time limit for a statement at the top level of a solution, which may start a server or wait forever."""
 
-from __future__ import annotations
-
 import contextvars
 import signal
 import threading
 import time
 from collections.abc import Callable
 
-from ds101.world.watchdog import cancel_pending_exception, raise_in
+from ds101.world.watchdog import raise_in
 
 STATEMENT_TIMEOUT = 20.0  # seconds
 POLL_INTERVAL = 0.1  # seconds; on Windows, Ctrl-C takes effect only between two waits for a thread
@@ -74,9 +72,7 @@ def _run_in_thread(statement: Callable[[], None]) -> bool:
     finally:
         if not finished.is_set():  # The thread raises this exception as soon as it runs Python code again.
             raise_in(thread.ident or 0, KeyboardInterrupt)
-            if not finished.wait(CLEANUP_TIME):
-                # Until some thread takes such an exception, CPython 3.11 hangs in any call that the debugger traces.
-                cancel_pending_exception(threading.get_ident())
+            finished.wait(CLEANUP_TIME)
     if errors:
         raise errors[0]
     return True

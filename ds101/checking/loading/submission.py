@@ -6,7 +6,6 @@ ds101's own pictures and experiments, IPython commands, and a script's main bloc
 lab itself provides them.
 """
 
-from __future__ import annotations
 import __future__
 
 import ast
@@ -65,7 +64,7 @@ class Loader:
         """Return a loader that runs the same cells from the beginning, in a new namespace."""
         return Loader(self.lab.name, self._cells, self._name)
 
-    def tasks(self, defining: str = "") -> Generator[Task, None, None]:
+    def tasks(self, defining: str = "") -> Generator[Task]:
         """Run the code, and yield a task at each check of this lab and one with all parts at the end.
 
         The code runs only as far as the caller iterates. Until the iterator is closed, its namespace is `__main__`.
@@ -95,7 +94,7 @@ class Loader:
             self._rest = ""
             yield Task(self._parts())
 
-    def calls_of(self, function: Callable[..., object]) -> Generator[None, None, None]:
+    def calls_of(self, function: Callable[..., object]) -> Generator[None]:
         """Run the code as `tasks` does, but also its calls of one of the library's functions, and yield after each."""
         steps = [(cell, statement) for cell in self._cells for statement in self._parse(cell)]
         self._wanted = function
@@ -116,10 +115,11 @@ class Loader:
         with closing(self.tasks()) as tasks:
             for task in tasks:
                 parts |= task.parts
+                nodes = [part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)]
+                with suppress(Mistake):  # Annotations can be resolved only while their namespace is `__main__`.
+                    discover_types(*nodes)
                 if len(parts) == len(self.lab.parts):
                     break
-            with suppress(Mistake):  # Annotations can be resolved only while their namespace is `__main__`.
-                discover_types(*(part for part in parts.values() if isinstance(part, type) and issubclass(part, Node)))
         return tuple(parts[name] for name in self.lab.parts if name in parts)
 
     def node_class(self, name: str) -> type[Node]:
@@ -155,7 +155,7 @@ class Loader:
         linecache.cache[cell.name] = (len(text), None, text.splitlines(keepends=True), cell.name)
         try:
             statements, commands = parse(cell)
-        except (SyntaxError, ValueError) as error:  # Python 3.11 raises `ValueError` for a null byte.
+        except (SyntaxError, ValueError) as error:  # A lone surrogate raises `ValueError`.
             reason = getattr(error, "msg", error)
             message = f"{_full_place(cell, getattr(error, 'lineno', 0) or 1)} is not valid Python: {reason}."
             if not cell.in_notebook:
@@ -208,16 +208,6 @@ class Loader:
                 needed = _names_read_by(other for _, other in steps if other is not statement).union(self.lab.parts)
                 return "" if needed & _names_changed_by(statement) else "the main block"
         return ""
-
-
-def parts_in(path: Path, lab: str) -> tuple[Any, ...]:
-    """Return the parts of a lab that a notebook or a Python file defines.
-
-    Raises:
-        Mistake: If the file cannot be read, is not valid Python, or defines none of the parts.
-    """
-    with loading(path, lab) as loader:
-        return loader.parts()
 
 
 @contextmanager

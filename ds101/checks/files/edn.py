@@ -1,15 +1,13 @@
 """A reader and a writer for EDN, the notation in which Clojure programs such as Jepsen write data.
 
->>> read_all('{:process 0, :type :invoke, :f :put, :key "0", :value [1 nil]}')
-[{:process: 0, :type: :invoke, :f: :put, :key: '0', :value: [1, None]}]
+>>> next(read_values('{:process 0, :type :invoke, :f :put, :key "0", :value [1 nil]}'))
+(0, 62, {:process: 0, :type: :invoke, :f: :put, :key: '0', :value: [1, None]})
 >>> write({Keyword("f"): Keyword("put"), Keyword("value"): [1, None, "x"]})
 '{:f :put, :value [1 nil "x"]}'
 
 Lists and vectors become lists, maps become dicts, and sets become frozensets. Set members and compound map keys go
 through `hashable`. We have our own reader because the general EDN library takes a millisecond per line of a history.
 """
-
-from __future__ import annotations
 
 import math
 import re
@@ -109,18 +107,6 @@ class _Pending:
     token: str
     offset: int
     items: list[Any] = field(default_factory=list)
-
-
-def read_all(text: str) -> list[Any]:
-    """Return all top-level values in a text.
-
-    Raises:
-        Mistake: If the text is not EDN or exceeds a limit. The message names the line.
-    """
-    try:
-        return [value for _, _, value in read_values(text)]
-    except InputError as error:
-        raise error.located(text) from None
 
 
 def read_values(text: str, *, flatten: bool = False) -> Iterator[tuple[int, int, Any]]:

@@ -5,8 +5,6 @@ therefore appear in either order. The times contradict the lines if they put an 
 in the opposite order, or if they go backward within one process.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress

@@ -4,15 +4,15 @@
 ['counter', 'kv', 'lock', 'map', 'queue', 'register']
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from numbers import Number
 from pathlib import Path
 from typing import Any
 
 from ds101.checks.budget import Budget
+from ds101.checks.disputed_times import confirmed
 from ds101.checks.fields import Named, format_value
 from ds101.checks.files.history_formats import Source, read_text
 from ds101.checks.files.history_notes import READS, WRITES, file_notes, looks_keyed, operation_notes
@@ -90,11 +90,12 @@ def judge(
     conventions = Conventions(keyed=keyed, check_failed_cas=check_failed_cas, transactions=model == TRANSACTION)
     recording, limits = _read(path, conventions), budget or Budget()
     if model == TRANSACTION:
-        result = _confirmed(recording, lambda it: _check_transactions(it, level, session, own_writes, initial, limits))
+        check = partial(_check_transactions, level, session, own_writes, initial, limits)
+        result = confirmed(check, recording, recording.other_orders())
         notes = [result.note] if result.note else []
     else:
         specification = _model(recording, model, initial)
-        result = _confirmed(recording, lambda it: _check_operations(it, specification, limits))
+        result = confirmed(lambda it: _check_operations(it, specification, limits), recording, recording.other_orders())
         notes = list(operation_notes(recording, result, specification))
     if not any(operation.outcome == "ok" for operation in recording.operations):
         count = counted(len(recording.operations), "operation")
@@ -129,27 +130,12 @@ def _read(path: Path, conventions: Conventions) -> Recording:
     return Recording(Source(text), conventions)
 
 
-def _confirmed(recording: Recording, check: Callable[[Recording], CheckResult]) -> CheckResult:
-    """Check the events in the order of the lines, and confirm the verdict in any other order that the file suggests."""
-    others = [(contradiction, recording.sorted_by(contradiction.field)) for contradiction in recording.contradictions]
-    result = check(recording)
-    if result.verdict is Verdict.INCONCLUSIVE:
-        return result
-    for contradiction, reordered in others:
-        other = check(reordered)
-        if other.verdict is Verdict.INCONCLUSIVE:
-            return other
-        if other.verdict is not result.verdict:
-            raise contradiction.error(recording.source.text)
-    return result
-
-
 def _inconclusive(result: CheckResult, headline: str) -> CheckResult:
     return CheckResult(Verdict.INCONCLUSIVE, headline, sentence=result.sentence)
 
 
 def _check_transactions(
-    recording: Recording, level: str, session: bool, own_writes: bool, initial: str | None, budget: Budget
+    level: str, session: bool, own_writes: bool, initial: str | None, budget: Budget, recording: Recording
 ) -> CheckResult:
     _validate(recording, _transaction_problem)
     value = None if initial is None else initial_value(initial, recording)

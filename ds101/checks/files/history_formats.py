@@ -6,8 +6,6 @@ This module handles syntax only. `recording.py` gives the events their meaning, 
 [{'process': 0, 'type': 'ok', 'f': 'cas', 'value': [1, 2]}]
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator
@@ -113,7 +111,7 @@ def _log_event(match: re.Match[str]) -> dict[str, Any]:
     if is_nemesis(process):
         return event  # Its value is often free text.
     if logged := _LOG_TIME.search(match.string, 0, match.start()):
-        with suppress(ValueError):
+        with suppress(ValueError):  # An impossible date is like none: the order of the lines decides.
             event["time"] = datetime.fromisoformat(logged[0])
     event["value"], rest = _first_value(match.string[match.end() :])
     if rest and event["type"] in ("invoke", "ok"):

@@ -1,7 +1,5 @@
 """Notes that accompany the verdict on a history file: how the file was read, and which option may be missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -54,6 +52,10 @@ def operation_notes(recording: Recording, result: CheckResult, model: Model) -> 
     """Yield the notes on a history that was checked for linearizability."""
     operations, verdict = recording.operations, result.verdict
     if verdict is Verdict.HOLDS:
+        failed = sum(operation.outcome == "fail" and operation.request.name == "cas" for operation in operations)
+        if failed and not recording.conventions.check_failed_cas:
+            count = counted(failed, "failed :cas operation")
+            yield f"The check skipped {count}. If :fail means that the value differed, use --check-failed-cas."
         return
     if looks_keyed(recording):
         yield "The values are pairs. If they are [key value], use --keyed to check each key separately."

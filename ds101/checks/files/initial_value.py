@@ -1,7 +1,5 @@
 """The value of `ds101 judge --initial`, which is written in JSON or EDN whatever the format of the history."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

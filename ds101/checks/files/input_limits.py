@@ -1,7 +1,5 @@
 """Size limits for history files, and parse errors that report their position."""
 
-from __future__ import annotations
-
 import math
 
 from ds101.errors import Mistake

@@ -3,8 +3,6 @@
 CI scripts read exit code 1 as "the history is broken", so no other failure may produce it.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable
@@ -12,6 +10,7 @@ from contextlib import suppress
 from html import escape
 from pathlib import Path
 
+from ds101.atomic_write import save_file
 from ds101.checks.files.history_file import witness_lines
 from ds101.checks.files.recording import TRANSACTION
 from ds101.checks.render import html_of
@@ -38,11 +37,11 @@ def run(
         result = check()
         notes = result.note.splitlines()
         if picture and (svg := result.svg()):
-            _write(picture, svg)
+            write_output(picture, svg)
         elif picture:
             notes.append(f"There is no timeline for this result, so {picture} was not written.")
         if page:
-            _write(page, _page(result, file))
+            write_output(page, _page(result, file))
         blocks = [result.text().split("\n")]
         if show and result.verdict is Verdict.HOLDS:
             blocks.append([f"  {line}" for line in witness_lines(result, model)])
@@ -71,9 +70,10 @@ def _check_destinations(file: Path, picture: Path | None, page: Path | None) -> 
         taken.add(os.path.realpath(path))
 
 
-def _write(path: Path, text: str) -> None:
+def write_output(path: Path, text: str) -> None:
+    """Write an output file of a command, or raise `Mistake`."""
     try:
-        path.write_text(text, encoding="utf-8", errors="replace")
+        save_file(path, text)
     except OSError as error:
         raise Mistake(f"Cannot write {path}: {error.strerror}.") from None
 

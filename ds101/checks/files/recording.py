@@ -3,8 +3,6 @@
 An event either becomes part of an operation, belongs to the nemesis, or is an error. None is dropped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from copy import copy
 from dataclasses import dataclass, replace
@@ -88,11 +86,13 @@ class Recording:
         self.contradictions = tolerated_contradictions(self.moments, source.text)
         self.operations = timed(self.operations, self.moments)
 
-    def sorted_by(self, field: str) -> Recording:
-        """Return the recording as it would be if its lines were sorted by `:time` or `:index`."""
-        recording = copy(self)
-        recording.operations = timed(self.operations, sorted_by(self.moments, field))
-        return recording
+    def other_orders(self) -> dict[str, Recording]:
+        """Return the recording sorted by each field that contradicts its lines, by the error that this may lead to."""
+        orders = {}
+        for contradiction in self.contradictions:
+            recording = orders[str(contradiction.error(self.source.text))] = copy(self)
+            recording.operations = timed(self.operations, sorted_by(self.moments, contradiction.field))
+        return orders
 
     def _event(self, offset: int, fields: Any) -> _Event | None:
         """Validate an event. Return None if it belongs to the nemesis."""

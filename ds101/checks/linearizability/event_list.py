@@ -5,8 +5,6 @@ whose outcome is unknown. An operation may be placed next if no return precedes 
 events from the list.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.checks.linearizability.operations import Item

@@ -1,10 +1,8 @@
 """The explanation of a history that has no valid order: a headline, a list of steps, and a timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import accumulate, chain, islice
+from itertools import accumulate, chain, islice, pairwise
 
 from ds101.checks.fields import format_key, key_prefix
 from ds101.checks.linearizability.first_violation import FirstViolation, find_first_violation, violation_at
@@ -78,13 +76,18 @@ def _blocker(violation: FirstViolation) -> Operation | None:
 
 
 def _positions_to_show(violation: FirstViolation) -> list[int]:
-    """Return the last few positions in the order, and the two between which the violating operation would fit."""
+    """Return the last few positions in the order, and the two between which the violating operation would fit.
+
+    The write that each of them has seen is included too, because a correct read would look wrong without it.
+    """
     count = len(violation.order)
     positions = set(range(max(0, count - MAX_PRECEDING), count))
     if violation.fits_before is not None:
         neighbors = (violation.fits_before - 1, violation.fits_before)
         positions |= {position for position in neighbors if 0 <= position < count}
-    return sorted(positions)
+    changes = [position for position, (old, new) in enumerate(pairwise(violation.states)) if old != new]
+    causes = {max((change for change in changes if change <= position), default=position) for position in positions}
+    return sorted(positions | causes)
 
 
 def _headline(violation: FirstViolation, model: Model, cause: str, *, real_time: bool) -> str:

@@ -1,7 +1,5 @@
 """The first operation that cannot be placed in a valid order, and a valid order of the operations before it."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from functools import partial

@@ -4,8 +4,6 @@ The search can refute such a read only by trying every order of the operations b
 doubles their number. Comparing the values first finds the read at once, and also tells the user where to look.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -68,7 +66,7 @@ def find_impossible_read(
     """
     found = []
     for key, items in keys.items():
-        with suppress(TypeError):  # The search has a better message for an unhashable value.
+        with suppress(TypeError):  # This shortcut only finds violations. The search rejects an unhashable value.
             found += [(key, *read) for read in _impossible(items, model, real_time)]
     if not found:
         return None
@@ -120,7 +118,7 @@ def _cause(
     candidates += [item for item in items if item.began > deadline]
     candidates += [item for item in failed if item.began > deadline]
     place = NEVER
-    with suppress(TypeError):
+    with suppress(TypeError):  # The violation is certain, and only its explanation is lost.
         sources = sources_of(candidates, model)
         place = NEVER if sources is None else sources.needed(entry, value)
     if place == NEVER:

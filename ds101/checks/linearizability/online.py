@@ -22,8 +22,6 @@ every configuration has used it.
 <0.0000-0.1000s ada → n1 read(): ok 1>
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Hashable, Iterable, Iterator
 from copy import copy

@@ -1,7 +1,5 @@
 """Preparation of a history for the search: the operations that may have had an effect, translated and split by key."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from heapq import heappop, heappush
@@ -94,6 +92,12 @@ def summary(items: Sequence[Item]) -> str:
     """Count the items, and those among them whose reply could not be checked."""
     unknown = sum(not item.completed or item.reply is UNKNOWN for item in items)
     return counted(len(items), "operation") + (f" ({unknown:,} with an unknown result)" if unknown else "")
+
+
+def left_out(operations: Sequence[Operation], items: Sequence[Item]) -> str:
+    """Count the operations without an item, for the end of a headline. None had an effect or returned a value."""
+    count = len(operations) - len(items)
+    return f"; {counted(count, 'failed, refused or ignored operation')} not checked" if count else ""
 
 
 def by_key(items: Iterable[Item], model: Model) -> dict[Hashable, list[Item]]:

@@ -1,7 +1,5 @@
 """A model of all keys together, for properties that cannot be checked one key at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass
 from typing import Any

@@ -13,8 +13,6 @@ If the model describes the effects of its operations, four rules prune the searc
 - An operation whose outcome is unknown is tried last, when nothing else fits, and only if it changes the state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.checks.linearizability.event_list import HEAD, OPEN_HEAD, EventList, order_equal_operations

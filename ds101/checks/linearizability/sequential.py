@@ -10,8 +10,6 @@
 Verdict.HOLDS
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
@@ -24,6 +22,7 @@ from ds101.checks.linearizability.operations import (
     by_key,
     has_result,
     items_of,
+    left_out,
     no_result,
     operations_of,
     program_order_predecessors,
@@ -79,7 +78,7 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
     if run_in_rounds(real_time_searches, stage_budget) is None and all(
         search.verdict is Verdict.HOLDS for search in real_time_searches
     ):
-        return holds(f"{summary(items)}, also linearizable")
+        return holds(f"{summary(items)}, also linearizable{left_out(operations, items)}")
     key_searches = {key: _search(key_items, model, real_time=False) for key, key_items in keys.items()}
     culprit = run_in_rounds(sorted(key_searches.values(), key=lambda search: len(search.items)), stage_budget)
     if culprit is not None:
@@ -91,7 +90,7 @@ def sequentially_consistent(history: Iterable[Operation], model: Model, budget: 
     if run_in_rounds([combined], stage_budget) is not None:
         return explain_no_order(combined, ProductModel(model), None, real_time=False)
     if combined.verdict is Verdict.HOLDS:
-        return holds(f"{summary(items)}, {counted(combined.steps, 'step')}")
+        return holds(f"{summary(items)}, {counted(combined.steps, 'step')}{left_out(operations, items)}")
     return inconclusive(
         f"The search reached no verdict within {counted(stage_budget.steps, 'step')}. "
         f"It placed {combined.furthest:,} of {counted(len(items), 'operation')}. "

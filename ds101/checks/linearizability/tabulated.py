@@ -3,8 +3,6 @@
 Equal operations share a row, which maps each state to the next state, or to -1 if the model refuses the operation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

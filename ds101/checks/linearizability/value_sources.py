@@ -4,8 +4,6 @@ The answers ignore the order of the writes, so they take about linear time. They
 produces, but they never reject one that some order produces.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from bisect import bisect_left
 from collections.abc import Hashable, Iterator, Sequence

@@ -18,13 +18,12 @@ p1   r y [], append x 2   ← must precede 1, whose write of 1 to key y it did n
 docs/transactions.md defines the levels.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ds101.checks.budget import Budget, check_budget
+from ds101.checks.disputed_times import confirms_verdict
 from ds101.checks.fields import format_value
 from ds101.checks.linearizability.impossible_reads import RECORD_AS_INFO
 from ds101.checks.result import CheckResult, check, holds, inconclusive
@@ -71,6 +70,7 @@ STALE_READS_NOTE = (
 )
 
 
+@confirms_verdict
 def check_isolation(
     history: Iterable[Operation],
     level: str = SERIALIZABLE,

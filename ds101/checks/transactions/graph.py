@@ -5,8 +5,6 @@ plus `session` and `time` order. Where each of many transactions precedes each o
 *hub*, an extra vertex numbered after the transactions, which keeps the graph linear in the size of the history.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -10,8 +10,6 @@
 Nothing here is recursive, because paths can be as long as the history.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass

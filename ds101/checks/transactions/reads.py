@@ -4,8 +4,6 @@ A read is *external* to the extent that it observes other transactions: a read o
 not written yet, or the part of a list before the transaction's own appends.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, field

@@ -11,8 +11,6 @@
 The other transaction modules identify a transaction by its index in this list.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from math import inf
@@ -179,7 +177,7 @@ def _transaction(operation: Operation) -> Transaction:
     if not all(isinstance(time, int | float) for time in (operation.began, ended)) or not operation.began <= ended:
         raise Mistake("its start and end times must be numbers, and it cannot end before it starts.")
     if outcome == "ok":
-        steps = operation.reply
+        steps = operation.reply  # As in Elle, the completion states which steps were executed.
     else:
         default = () if outcome == "fail" else None
         steps = next(iter(request.arguments), default)
@@ -207,7 +205,7 @@ def _comparable(value: Any) -> Any:
     try:
         comparable = hashable(value)
         hash(comparable)
-    except (TypeError, RecursionError):
+    except TypeError, RecursionError:
         raise Mistake(
             f"a {type(value).__name__} that is unhashable or too deeply nested cannot be a key or a value."
         ) from None

@@ -4,8 +4,6 @@ This module is the executable definition of the isolation levels. It deliberatel
 graph or the search, so that a bug there cannot turn into a wrong "holds".
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence
@@ -22,6 +20,8 @@ from ds101.checks.transactions.records import (
     Transaction,
     Witness,
 )
+
+NEVER = -1  # the position in the commit order of a transaction that does not commit
 
 
 def replay(witness: Witness, transactions: Sequence[Transaction], rules: Rules) -> str | None:
@@ -67,7 +67,8 @@ class _Store:
 def _check_outcomes(witness: Witness, transactions: Sequence[Transaction], rules: Rules) -> Iterator[str]:
     commits = Counter(index for index, _ in witness)
     for index, transaction in enumerate(transactions):
-        if commits[index] not in {"ok": (1,), "fail": (0,), "info": (0, 1)}[transaction.outcome]:
+        allowed = {"ok": (1,), "fail": (0,), "info": (0, 1)}[transaction.outcome]  # "info" is an unknown outcome.
+        if commits[index] not in allowed:
             yield f"{transaction!r} commits {commits[index]} times"
 
 
@@ -75,19 +76,20 @@ def _check_reads(witness: Witness, transactions: Sequence[Transaction], rules: R
     stores = {key: _Store(initial, key in rules.lists) for key, initial in rules.initial.items()}
     for committed, (index, snapshot) in enumerate(witness):
         transaction = transactions[index]
-        if not (0 <= snapshot <= committed if rules.level == SNAPSHOT_ISOLATION else snapshot == committed):
+        oldest_snapshot = 0 if rules.level == SNAPSHOT_ISOLATION else committed
+        if not oldest_snapshot <= snapshot <= committed:
             yield f"{transaction!r} reads from a snapshot that the isolation level does not allow"
         writes: dict[Hashable, list[Any]] = {}
         for step in transaction.steps:
             if step.f != "r":
                 writes.setdefault(step.key, []).append(step.value)
-            elif transaction.outcome == "ok":
+            elif transaction.outcome == "ok":  # Otherwise, the client never learned what the read returned.
                 store, own = stores[step.key], writes.get(step.key, [])
                 may_be_stale = rules.level == READ_COMMITTED and not (own and rules.own_writes)
                 if not ((may_be_stale and store.ever_held(step.value)) or store.returns(step.value, snapshot, own)):
                     yield f"{step!r} of {transaction.client} would return another value"
         for key, values in writes.items():
-            if stores[key].commits[-1] > snapshot:
+            if stores[key].commits[-1] > snapshot:  # The first committer wins, so that no update is lost.
                 yield f"{transaction!r} writes a key that changed after its snapshot"
             stores[key].install(committed + 1, values)
 
@@ -99,7 +101,7 @@ def _check_dirty_reads(witness: Witness, transactions: Sequence[Transaction], ru
         last = {step.key: place for place, step in enumerate(transaction.steps) if step.f != "r"}
         for place, (f, key, value) in enumerate(transaction.steps):
             if f != "r":
-                writes[key, value].append(_Write(commit.get(index, -1), place, place == last[key]))
+                writes[key, value].append(_Write(commit.get(index, NEVER), place, place == last[key]))
     for index in commit:
         transaction = transactions[index]
         written = {step.key for step in transaction.steps if step.f != "r"}
@@ -118,6 +120,7 @@ def _check_dirty_reads(witness: Witness, transactions: Sequence[Transaction], ru
                 elif required:
                     is_valid = step.value == required[-1]
                 else:
+                    # Writes follow reads: a transaction that reads a final write and then overwrites it commits later.
                     is_valid = step.value == initial or any(
                         not (is_update and write.is_final and write.commit > commit[index])
                         for write in sources(step.value)
@@ -127,9 +130,9 @@ def _check_dirty_reads(witness: Witness, transactions: Sequence[Transaction], ru
 
 
 class _Write(NamedTuple):
-    commit: int  # the position of its transaction in the commit order, or -1 if that never commits
+    commit: int  # the position of its transaction in the commit order, or NEVER
     place: int  # its position in the transaction
-    is_final: bool
+    is_final: bool  # whether it is the transaction's last write to the key
 
 
 def _visible(
@@ -142,12 +145,14 @@ def _visible(
 def _is_dirty_list(
     elements: list[Any], initial: list[Any], required: list[Any], sources: Callable[[Any], Iterator[_Write]]
 ) -> bool:
+    """Return whether a dirty read can return a list. It may lack some appends, but not reorder committed ones."""
     appended = Counter(elements[len(initial) :])
     appends = {element: list(sources(element)) for element in appended}
-    committed = [writes[0] for writes in appends.values() if len(writes) == 1 and writes[0].commit >= 0]
+    # An element that was appended more than once may come from any of those writes, so it reveals no order.
+    committed = [writes[0] for writes in appends.values() if len(writes) == 1 and writes[0].commit != NEVER]
     return (
         elements[: len(initial)] == initial
-        and elements[len(elements) - len(required) :] == required
+        and elements[len(elements) - len(required) :] == required  # `[-0:]` would be the whole list.
         and all(count <= len(appends[element]) for element, count in appended.items())
         and committed == sorted(committed)
     )
@@ -162,9 +167,11 @@ def _check_sessions(witness: Witness, transactions: Sequence[Transaction], rules
     for session in sessions.values():
         previous_commit, previous_end = 0, -inf
         for began, index, snapshot, commit in sorted(session):
-            if snapshot < previous_commit and (rules.session or previous_end <= began):
+            # Even without sessions, strict serializability orders a client's transactions that do not overlap.
+            must_follow = rules.session or previous_end <= began
+            if snapshot < previous_commit and must_follow:
                 yield f"{transactions[index]!r} does not follow the previous transaction of its session"
-            if transactions[index].outcome == "ok":
+            if transactions[index].outcome == "ok":  # One with an unknown outcome may commit after the client's next.
                 previous_commit, previous_end = commit, transactions[index].ended
 
 

@@ -1,7 +1,5 @@
 """Counterexamples for isolation levels: choose a short cycle, give it its standard name, and explain each edge."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ds101.checks.result import CheckResult, broken

@@ -10,8 +10,6 @@ Undoing a guess removes arcs but keeps the order, so unrelated repairs survive a
 needs no special case, because committing after all others is the same as not committing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Dirty reads are allowed, so reading a transaction's writes does not show that it
 is unknown is therefore treated as failed, which can only remove dependencies.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from itertools import pairwise
 from typing import Any

@@ -9,8 +9,6 @@ For causal consistency, this is the search for the bad patterns of causal memory
 graph.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Literal

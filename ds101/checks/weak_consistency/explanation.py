@@ -1,7 +1,5 @@
 """The explanation of a contradiction among reads and writes, as a list in which each step follows from the last."""
 
-from __future__ import annotations
-
 from ds101.checks.linearizability.explanation import bars_before_violation, columns, format_interval, format_operation
 from ds101.checks.linearizability.product import ProductModel
 from ds101.checks.model import Model

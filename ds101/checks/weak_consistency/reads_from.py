@@ -3,21 +3,22 @@
 The match is unique only if no value is written to the same key twice. Otherwise, `Ambiguous` is raised.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ds101.checks.fields import format_key, format_value
+from ds101.checks.linearizability.check import linearizable
 from ds101.checks.linearizability.impossible_reads import HINTS, find_impossible_read
-from ds101.checks.linearizability.operations import Item, by_key, items_of, operations_of
+from ds101.checks.linearizability.operations import Item, by_key, has_result, items_of, left_out, operations_of
 from ds101.checks.maps import Delete, Map
 from ds101.checks.model import Model
 from ds101.checks.registers import Cas, Read, Write
-from ds101.checks.result import CheckResult, broken
+from ds101.checks.result import CheckResult, broken, inconclusive
 from ds101.errors import Mistake
 from ds101.history import Operation
+from ds101.text import counted
+from ds101.verdict import Verdict
 
 INITIAL = -1  # The source of a read that returned the initial value.
 
@@ -44,6 +45,8 @@ class Accesses:
         writes: The indexes of the items that write.
         reads: The indexes of the items that read.
         source: For each read, the index of the write that it observed, or `INITIAL`.
+        unmatched: The compare-and-sets that read a value, but are not in `reads`: those that were refused, and those
+            that have no reply although a read observed their writes.
     """
 
     items: Sequence[Item]
@@ -51,6 +54,7 @@ class Accesses:
     writes: frozenset[int]
     reads: frozenset[int]
     source: dict[int, int] = field(default_factory=dict)
+    unmatched: list[Item] = field(default_factory=list)
 
     def clients(self) -> list[str]:
         """Return the clients in the order of their first invocation."""
@@ -66,7 +70,9 @@ def accesses_of(history: Iterable[Operation], model: Model) -> Accesses:
         Mistake: If an operation is neither a read nor a write.
     """
     items = items_of(operations_of(history), model)
-    items = [item for item in items if item.completed or not isinstance(item.request, Read)]
+    # A read without a result can neither violate a guarantee nor affect another operation.
+    items = [item for item in items if has_result([item]) or not isinstance(item.request, Read)]
+    refused = [item for item in items if isinstance(item.request, Cas) and item.reply is False]
     items = [item for item in items if not (isinstance(item.request, Cas) and item.reply is False)]
     for item in items:
         if not isinstance(item.request, Read | Write | Cas | Delete):
@@ -99,7 +105,20 @@ def accesses_of(history: Iterable[Operation], model: Model) -> Accesses:
         accesses.source[index] = sources[0]
     if ambiguous:
         raise Ambiguous(ambiguous)
+    observed = [items[source] for source in set(accesses.source.values()) - {INITIAL}]
+    accesses.unmatched.extend(refused + [it for it in observed if isinstance(it.request, Cas) and not it.completed])
     return accesses
+
+
+def qualified_pass(result: CheckResult, accesses: Accesses, history: Sequence[Operation], model: Model) -> CheckResult:
+    """Count what a pass left out. It is inconclusive if an unmatched compare-and-set could have read a stale value."""
+    # Linearizability implies every weaker guarantee, and its check uses all replies.
+    if accesses.unmatched and linearizable(history, model).verdict is not Verdict.HOLDS:
+        return inconclusive(
+            f"This check cannot tell whether {counted(len(accesses.unmatched), 'compare-and-set operation')} without "
+            "a successful reply read a stale value. The other operations satisfy it."
+        )
+    return replace(result, headline=result.headline + left_out(history, accesses.items))
 
 
 def explain_thin_air(read: Operation, history: Sequence[Operation], model: Model) -> CheckResult:

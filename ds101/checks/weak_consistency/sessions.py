@@ -16,21 +16,27 @@ the writes, and no choice of the writes that each read saw, explains all of one 
 
 Each client is one session. Every write must have a unique value, or else reads cannot be matched with writes and the
 result is inconclusive. A write whose outcome is unknown imposes no constraints until a read observes it. A history
-in which no read completed is inconclusive too.
+in which no read completed is inconclusive too, and so is one with a refused compare-and-set, unless it is linearizable.
 """
-
-from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import get_args
 
+from ds101.checks.disputed_times import confirms_verdict
 from ds101.checks.fields import format_key
 from ds101.checks.linearizability.operations import has_result, operations_of
 from ds101.checks.model import Model
 from ds101.checks.result import CheckResult, check, holds, inconclusive, nothing_checked
 from ds101.checks.weak_consistency.causality import Contradiction, Pair, WriteOrder, contradiction
 from ds101.checks.weak_consistency.explanation import explain_cycle
-from ds101.checks.weak_consistency.reads_from import Accesses, Ambiguous, ThinAirRead, accesses_of, explain_thin_air
+from ds101.checks.weak_consistency.reads_from import (
+    Accesses,
+    Ambiguous,
+    ThinAirRead,
+    accesses_of,
+    explain_thin_air,
+    qualified_pass,
+)
 from ds101.errors import Mistake
 from ds101.history import Operation
 from ds101.text import counted
@@ -152,6 +158,7 @@ def causally_consistent(history: Iterable[Operation], model: Model) -> CheckResu
     return _check_guarantee(history, model, ALL, "none")
 
 
+@confirms_verdict
 def _check_guarantee(
     history: Iterable[Operation],
     model: Model,
@@ -174,7 +181,8 @@ def _check_guarantee(
     cycle = contradiction(accesses, pairs, order)
     if cycle is None:
         counts = counted(len(accesses.reads), "read"), counted(len(accesses.writes), "write")
-        return holds(f"{counts[0]}, {counts[1]}, {counted(len(accesses.clients()), 'client')}")
+        result = holds(f"{counts[0]}, {counts[1]}, {counted(len(accesses.clients()), 'client')}")
+        return qualified_pass(result, accesses, operations, model)
     if prerequisite is not None:
         other = contradiction(accesses, prerequisite, order)
         if other is not None:

@@ -13,20 +13,26 @@ Staleness(1 of 1 read was stale, by up to 0.5 s and 1 version)
 (Verdict.HOLDS, Verdict.BROKEN)
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import accumulate
 
 from ds101.checks.budget import check_bound
+from ds101.checks.disputed_times import confirms_verdict
 from ds101.checks.linearizability.explanation import bars_before_violation, format_operation
 from ds101.checks.linearizability.impossible_reads import find_impossible_read
 from ds101.checks.linearizability.operations import by_key, items_of, operations_of
 from ds101.checks.model import Model
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
-from ds101.checks.weak_consistency.reads_from import INITIAL, Accesses, Ambiguous, ThinAirRead, accesses_of
+from ds101.checks.weak_consistency.reads_from import (
+    INITIAL,
+    Accesses,
+    Ambiguous,
+    ThinAirRead,
+    accesses_of,
+    qualified_pass,
+)
 from ds101.draw.picture import Picture
 from ds101.draw.timeline import clock, clocks, timeline
 from ds101.errors import Inconclusive
@@ -103,8 +109,12 @@ def staleness(history: Iterable[Operation], model: Model) -> Staleness:
         Inconclusive: If a read returned a value that was written twice or never.
         Mistake: If an operation is neither a read nor a write.
     """
+    return Staleness(tuple(_lags(_matched(history, model))))
+
+
+def _matched(history: Iterable[Operation], model: Model) -> Accesses:
     try:
-        return Staleness(tuple(_lags(accesses_of(history, model))))
+        return accesses_of(history, model)
     except Ambiguous as error:
         raise Inconclusive(str(error)) from None
     except ThinAirRead as error:
@@ -115,6 +125,7 @@ def staleness(history: Iterable[Operation], model: Model) -> Staleness:
     hint="What would a replica need to know in order to reject reads while it is too far behind?",
     denial="Bounded staleness is violated: a read returned a value that had been overwritten too long ago.",
 )
+@confirms_verdict
 def fresh(
     history: Iterable[Operation], model: Model, *, seconds: Seconds = float("inf"), versions: float = float("inf")
 ) -> CheckResult:
@@ -140,9 +151,10 @@ def fresh(
     if read := find_impossible_read(operations, by_key(items_of(operations, model), model), model, real_time=True):
         return replace(broken(read.explanation, evidence=read.item.operation), hint=read.hint)
     try:
-        measured = staleness(operations, model)
+        accesses = _matched(operations, model)
     except Inconclusive as reason:
         return inconclusive(str(reason))
+    measured = Staleness(tuple(_lags(accesses)))
     if not measured.lags:
         return replace(nothing_checked("no read returned a result"), evidence=measured)
     if seconds == versions == float("inf"):
@@ -151,7 +163,7 @@ def fresh(
         versions = 0  # In a simulation, a read can follow a write without any time passing.
     too_stale = [lag for lag in measured.lags if lag.seconds > seconds or lag.versions > versions]
     if not too_stale:
-        return holds(repr(measured)[10:-1], measured)
+        return qualified_pass(holds(repr(measured)[10:-1], measured), accesses, operations, model)
     worst = max(too_stale, key=lambda lag: (lag.seconds, lag.versions))
     source = "the initial value" if worst.source is None else format_operation(worst.source, model)
     age = clocks(worst.seconds, seconds)[0] if worst.seconds > seconds else clock(worst.seconds)

@@ -1,7 +1,5 @@
 """etcd, which is reached through its JSON gateway and therefore needs no client library."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterable
@@ -99,7 +97,7 @@ class Etcd(ReplicatedServers):
                 connection.request("POST", f"/v3/{path}", json.dumps(fields | encoded), headers)
                 response = connection.getresponse()
                 reply = json.load(response)
-            except (OSError, HTTPException, ValueError):
+            except OSError, HTTPException, ValueError:
                 raise RequestError(NO_REPLY) from None
         if response.status != HTTPStatus.OK:
             raise RequestError(reply["message"])  # Even "leader changed" does not promise that a write had no effect.

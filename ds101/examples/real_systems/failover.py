@@ -1,7 +1,5 @@
 """The experiment in which a failover loses acknowledged writes, and the check of the reader's client."""
 
-from __future__ import annotations
-
 import time
 from itertools import count
 

@@ -5,8 +5,6 @@ inherits a shared lock on its marker file. Linux releases a lock however its hol
 because they are reused, and they mean nothing in another container that shares the temporary folder.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import shutil

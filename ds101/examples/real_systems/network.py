@@ -5,8 +5,6 @@ which peer a connection comes from, the network asks Linux which node's processe
 neither root nor any knowledge of the protocol. The lookup is slow, so it runs only during a partition.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

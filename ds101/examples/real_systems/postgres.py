@@ -4,8 +4,6 @@ It cannot be paused. Its workers leave their process group, so they would keep r
 one, they could outlive the kernel. A running worker exits by itself when the server's main process has been killed.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterator
@@ -213,7 +211,7 @@ def _translated_errors() -> Iterator[None]:
         # An ERROR aborts the transaction, but a FATAL error may end the connection after a commit.
         kind = Refused if fields["S"] == "ERROR" else RequestError
         raise kind(f"{fields['S']} {fields['C']}: {fields['M']}") from None
-    except (InterfaceError, OSError):
+    except InterfaceError, OSError:
         raise RequestError(NO_REPLY) from None
 
 

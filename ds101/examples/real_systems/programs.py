@@ -1,7 +1,5 @@
 """Find a suitable version of a server, or say in one message how to install everything that is missing."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re
@@ -22,7 +20,7 @@ CONDA_ENVIRONMENT = "ds101-servers"
 CONDA_PACKAGES = "--override-channels -c conda-forge etcd valkey-server postgresql"
 DEBIAN_PACKAGES = "etcd-server redis-server postgresql"
 DEBIAN_POSTGRES = Path("/usr/lib/postgresql")  # Debian does not put the server on PATH.
-CLIENT_LIBRARIES = ("pg8000>=1.31,<2", "valkey>=6,<7")
+CLIENT_LIBRARIES = ("pg8000>=1.31", "valkey>=6.2")
 USE_RECORDINGS = "You can also skip this cell and continue with the chapter's recordings."
 NOBODY = 65534  # The user and group without privileges.
 VERSION_TIMEOUT = 20  # seconds

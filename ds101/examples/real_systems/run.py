@@ -1,7 +1,5 @@
 """What the clients of real servers saw: a transcript to read, and a history to check."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 from html import escape
@@ -10,6 +8,7 @@ from pathlib import Path
 
 import msgspec
 
+from ds101.atomic_write import save_file
 from ds101.checks import Named
 from ds101.draw.picture import Picture
 from ds101.draw.requests import request_bars
@@ -97,7 +96,7 @@ class Run:
             path: The JSON file to write.
         """
         content = msgspec.json.encode(replace(self, is_recording=True))
-        Path(path).write_bytes(msgspec.json.format(content, indent=1) + b"\n")
+        save_file(path, msgspec.json.format(content, indent=1) + b"\n")
 
     @property
     def history(self) -> History:

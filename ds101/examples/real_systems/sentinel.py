@@ -1,7 +1,5 @@
 """Valkey or Redis. Each node runs a server and a Sentinel, and n1 begins as the leader."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """What the databases share: starting and stopping their programs, partitions, and recording what the clients see."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import socket
@@ -12,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, ClassVar, Self, TypeVar
+from typing import TYPE_CHECKING, ClassVar, Self
 
 from ds101.checks import Named
 from ds101.errors import ClosedError, Ds101Error, LaunchError, Mistake, Timeout
@@ -25,7 +23,6 @@ from ds101.text import join_names
 if TYPE_CHECKING:
     from ds101.processes import Process
 
-T = TypeVar("T")
 LOOPBACK = "127.0.0.1"
 CLIENT_TIMEOUT = 15.0  # In seconds. It is long enough to receive etcd's own timeout error.
 WAIT_TIMEOUT = 90.0  # In seconds. A Sentinel that has been starved of CPU time takes no action for the next 30.
@@ -128,7 +125,7 @@ class Servers(ABC):
     def _wait_until_ready(self) -> None:
         self._wait_for(self._is_ready, "The servers did not become ready")
 
-    def _wait_for(self, attempt: Callable[[], T | None], failure: str) -> T:
+    def _wait_for[T](self, attempt: Callable[[], T | None], failure: str) -> T:
         """Repeat an attempt until it returns a true value, and return that value."""
         deadline = time.monotonic() + WAIT_TIMEOUT
         last_error = ""
@@ -165,7 +162,9 @@ class Servers(ABC):
     def _note(self, event: str) -> None:
         self.run.transcript.append(Line(event))
 
-    def _transcribe(self, client: str, node: str, command: str, send: Callable[[], T], show: Callable[[T], str]) -> T:
+    def _transcribe[T](
+        self, client: str, node: str, command: str, send: Callable[[], T], show: Callable[[T], str]
+    ) -> T:
         """Send a command, and add it to the transcript with its error, or with its reply as `show` formats it."""
         self._check(node)
         route = f"{client} → {node}"
@@ -299,5 +298,7 @@ def start_program(
 ) -> subprocess.Popen[bytes]:
     """Start a program that works in a node's folder and writes to the node's log."""
     with in_use(node_folder.parent) as lock, node_folder.with_suffix(".log").open("ab") as log:
-        options = product.process_options() | {"cwd": node_folder, "start_new_session": detached}
-        return subprocess.Popen(command, stdout=log, stderr=log, pass_fds=[lock], **options)
+        options = product.process_options()
+        return subprocess.Popen(
+            command, stdout=log, stderr=log, pass_fds=[lock], cwd=node_folder, start_new_session=detached, **options
+        )

@@ -6,15 +6,13 @@ nothing. Instead, the code is called again with the keys in other orders. If its
 again with states that do record the order.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice, permutations
 from typing import Any
 
 from ds101.canonical import CanonicalValue, Codec
-from ds101.explorer.handler_runner import StoredValues
+from ds101.explorer.handlers.handler_runner import StoredValues
 from ds101.introspection.state import objects_within
 from ds101.model.frozen import FrozenDict
 
@@ -72,8 +70,8 @@ def with_one_dict_rotated(
 
     The usual repeat of a handler reverses all dicts. That neither moves a middle key nor makes two equal orders differ.
     """
-    decoded = codec.decode(attributes)
-    stored = {key: codec.decode(form) for key, form in storage}
+    decoded = codec.decode_for_probes(attributes)
+    stored = {key: codec.decode_for_probes(form) for key, form in storage}
     dicts = _dicts_within([*decoded.values(), *stored.values()])
     if sum(map(len, dicts)) <= 2:  # Rotating is then the same as reversing.
         return

@@ -1,7 +1,5 @@
 """Running a handler with an `Interval` in place of each number that the search only samples."""
 
-from __future__ import annotations
-
 import json
 import math
 import random
@@ -12,9 +10,9 @@ from functools import partial, wraps
 from types import CodeType, FrameType
 from typing import Any
 
+from ds101.explorer.handlers.recording_context import ClockOrDrawError
 from ds101.explorer.probes.intervals import Interval, bounds, is_unknown, monotonic
 from ds101.explorer.probes.log_flow import is_only_logged
-from ds101.explorer.recording_context import ClockOrDrawError
 from ds101.introspection.user_code import belongs_to_user
 
 MAX_BRANCHES = 64  # Per run. This ends a loop whose condition depends on an interval.

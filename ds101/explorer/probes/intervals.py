@@ -4,8 +4,6 @@ An `Interval` is not a subclass of `float` or `int`, because C code would read s
 methods. Arithmetic gives another interval, and a comparison that could go either way becomes a branch.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 import sys
@@ -15,8 +13,8 @@ from itertools import product
 from numbers import Number
 from typing import Any, Protocol
 
+from ds101.explorer.handlers.scripted_random import MAX_OUTCOMES
 from ds101.explorer.probes.log_flow import is_only_logged
-from ds101.explorer.scripted_random import MAX_OUTCOMES
 
 
 class Owner(Protocol):
@@ -68,7 +66,7 @@ def monotonic(function: Callable[..., Any], *arguments: Any) -> Any:
         is_bounded = all(abs(corner) < math.inf for corner in corners)
         low = min(corners)
         high = max(corners)
-    except (ArithmeticError, TypeError, ValueError):
+    except ArithmeticError, TypeError, ValueError:
         raise owner.give_up() from None
     if not is_bounded or type(low) is not type(high):
         raise owner.give_up()

@@ -5,8 +5,6 @@ that it knows to be harmless. `ds101.introspection.reading_flow` errs the other 
 knows to matter.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect
@@ -95,6 +93,13 @@ def _definition_of(filename: str, code: CodeType) -> tuple[ParsedSource, ast.AST
             if first.lineno == code.co_firstlineno:
                 matches.append(node)
     return source, matches[0] if len(matches) == 1 else None
+
+
+def _signature_of(function: FunctionType) -> inspect.Signature:
+    """Return a signature without annotations. Reading those runs the user's code in any format, and it may raise."""
+    defaults, keyword_defaults = function.__defaults__, function.__kwdefaults__
+    bare = FunctionType(function.__code__, {}, None, defaults, function.__closure__, keyword_defaults)
+    return inspect.signature(bare)
 
 
 class _Flow:
@@ -208,9 +213,9 @@ class _Flow:
         receiver = [] if callee is function else [ast.Constant(callee.__self__)]
         keywords: dict[Any, ast.AST] = {keyword.arg: keyword for keyword in call.keywords}
         try:
-            passed = inspect.signature(function, follow_wrapped=False).bind(*receiver, *call.args, **keywords).arguments
+            passed = _signature_of(function).bind(*receiver, *call.args, **keywords).arguments
             scope = dict(inspect.getclosurevars(function).nonlocals)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             return False
         scope |= {name: self._resolve(passed.get(name)) for name in function.__code__.co_varnames}
         inner = _Flow(source, function.__code__, ChainMap(scope, function.__globals__), None, self._depth + 1)

@@ -7,8 +7,6 @@
 ['random.random()']
 """
 
-from __future__ import annotations
-
 import datetime
 import os
 import random
@@ -169,7 +167,9 @@ def _date(readings: Readings, call: partial[Any], _: str) -> Any:
 def _new_generator(readings: Readings, call: partial[Any], _: str) -> Any:
     is_seeded = call.func is random.Random and has_seed(call)
     forced = None if is_seeded else readings.take("random", f"an unseeded {_name(call)}()")
-    return call() if forced is None else _ForcedRandom(forced)
+    if forced is not None:
+        return _ForcedRandom(forced)
+    return call() if is_seeded else random.Random()  # The draws of a `SystemRandom` would count as real inputs again.
 
 
 def _draw(readings: Readings, call: partial[Any], variable: str) -> Any:
@@ -193,7 +193,7 @@ def _token(readings: Readings, call: partial[Any], _: str) -> Any:
     module = "os" if call.func is os.urandom else call.func.__module__
     if readings.take("random", f"{module}.{_name(call)}()") is None:
         return real
-    return TOKENS[_name(call)](readings.generator, real, (*call.args, *call.keywords.values()))
+    return TOKENS[_name(call)](readings.generator, real, call)
 
 
 def _unforceable(readings: Readings, call: partial[Any], _: str) -> Any:

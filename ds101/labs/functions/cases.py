@@ -6,8 +6,6 @@ and `check(trial, case)` runs one test case inside it. A trial that uses TCP has
 which returns the number of processes that it starts for that many cases.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Format bytes, values and the outcomes of calls for a report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

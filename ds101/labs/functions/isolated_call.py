@@ -8,8 +8,6 @@
 (Returned(value=3.5), 'division by zero')
 """
 
-from __future__ import annotations
-
 import pickle
 import socket
 import sys
@@ -32,6 +30,7 @@ from ds101.processes.authentication import accept_authenticated, connect_authent
 from ds101.processes.launcher import catch_up
 from ds101.processes.link import accept_from_child
 from ds101.processes.log_levels import reset_record_count
+from ds101.world.watchdog import limit_all_threads
 
 STARTUP_TIMEOUT = 30.0  # In seconds. A process normally starts within milliseconds.
 OUTPUT_INTERVAL = 0.05  # In seconds.
@@ -178,7 +177,7 @@ class IsolatedWorker:
             if self._has_reply(timeout):
                 outcome: Outcome = pickle.loads(self.channel.recv_bytes())
                 return outcome
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self.process.kill()
             died = Died(self.process.exit_code or 0)
             self.close()
@@ -244,6 +243,7 @@ def _serve(address: tuple[str, int], key: bytes, function: Callable[..., Any], f
     """Run in the worker process: answer calls until the caller closes the connection."""
     with suppress(AuthenticationError, EOFError, OSError), connect_authenticated(address, key) as channel:
         send_output = _batch_output()
+        limit_all_threads()
         while True:
             arguments = pickle.loads(channel.recv_bytes())
             forget_warnings()

@@ -6,11 +6,14 @@ and visitors enter one at a time through a single turnstile.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab00.given import ROOM_SIZE, Decision, Enter, Open, Opened
+from ds101.labs.lab00.given import ROOM_SIZE as ROOM_SIZE
+from ds101.labs.lab00.given import Decision as Decision
+from ds101.labs.lab00.given import Enter as Enter
+from ds101.labs.lab00.given import Open as Open
+from ds101.labs.lab00.given import Opened as Opened
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab00.lab import LAB
+    from ds101.labs.lab00.lab import LAB as LAB
 
-__all__ = ["LAB", "ROOM_SIZE", "Decision", "Enter", "Open", "Opened"]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab"})
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The messages that students use in lab00."""
 
-from __future__ import annotations
-
 from ds101.model.messages import Message
 
 ROOM_SIZE = 10  # The number of visitors that one open room holds.

@@ -1,7 +1,5 @@
 """The property of the museum's door, which is checked on the requests and replies alone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds

@@ -1,7 +1,5 @@
 """The trials: two guards open some rooms, and then visitors line up at the turnstile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """The size limit, exceptions and helper functions that students use in lab01."""
 
-from __future__ import annotations
-
 import errno
 import select
 import socket
@@ -14,6 +12,7 @@ from typing import Any, Self
 from ds101.errors import LaunchError, NodeError
 from ds101.labs.functions.isolated_call import accept_connection, runner_of, start_process
 from ds101.processes import Process
+from ds101.world.watchdog import limit_all_threads
 
 # The socket that students' code is given: its `send` is partial on every platform.
 #
@@ -176,6 +175,7 @@ def _listen_and_serve(
         set_buffers(listener, buffer)
         with socket.create_connection(control) as report:
             report.sendall(_PORT.pack(listener.getsockname()[1]))
+        limit_all_threads()
         serve(listener, timeout)
 
 

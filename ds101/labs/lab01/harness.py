@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab01."""
 
-from __future__ import annotations
-
 import os
 import select
 import socket

@@ -1,7 +1,5 @@
 """The steps of each task. As in the graded checks, the student's code runs only in other processes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress

@@ -1,7 +1,5 @@
 """The opening picture of lab01: one byte stream, as a buggy and a correct reader divide it."""
 
-from __future__ import annotations
-
 from ds101.draw.picture import Picture
 from ds101.draw.segments import Box, Row, draw_stream
 from ds101.labs.lab01.scenarios import Stream

@@ -4,8 +4,6 @@ A replay line holds a case as JSON, so field names and the values of `kind` must
 default. Each generator yields fixed boundary cases first, followed by random ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import accumulate, pairwise
@@ -20,6 +18,7 @@ from ds101.trials.scales import log_int, log_uniform
 WORDS = ("hi", "a", "ö", "", "日本", "🙂", "hello", "naïve café")
 # Stripping, normalizing or searching for a delimiter damages these, and one of them looks like a frame.
 FRAGILE_WORDS = (" A ", "a\r\n", "\n", "\0", "\0\0\0\1a", "\ufeffa", "e\u0301", "\ufffd")
+CONTROL_CHARACTERS = "".join(map(chr, (*range(32), *range(127, 160))))
 # At these sizes, a byte of the header is whitespace, has its sign bit set, or overflows.
 BOUNDARY_SIZES = (10, 32, 127, 128, 255, 256, 2**15, 2**16 - 1, 2**16)
 
@@ -48,16 +47,14 @@ def valid_strings(random: Random, size: int) -> Iterator[Text]:
     """Yield messages of up to `LIMIT` bytes."""
     yield from map(Text, (*WORDS, *FRAGILE_WORDS))
     yield from (Text("x", length) for length in (*BOUNDARY_SIZES, LIMIT))
-    yield Text("ö", LIMIT // 2)
+    yield from (Text("ö", LIMIT // 2), Text(CONTROL_CHARACTERS))
     for _ in range(15 * size):
         yield Text(random.choice((*WORDS, *FRAGILE_WORDS)), log_int(random, 2, 20_000))
 
 
-def oversized_strings(random: Random, size: int) -> Iterator[Text]:
-    """Yield messages that are just too long, with characters of each width, and longer ones."""
-    yield from (Text(character, LIMIT // len(character.encode()) + 1) for character in "xö日🙂")
-    for _ in range(size):
-        yield Text("x", LIMIT + round(log_uniform(random, 2, 2 * LIMIT)))
+def oversized_strings(_: Random, __: int) -> Iterator[Text]:
+    """Yield messages that are just too long, with narrow and wide characters."""
+    yield from (Text(character, LIMIT // len(character.encode()) + 1) for character in "xö🙂")
 
 
 def simpler_strings(text: Text) -> Iterator[Text]:
@@ -131,9 +128,9 @@ def _with_cuts(stream: Stream, cuts: set[int]) -> Stream:
 def split_frames(random: Random, size: int) -> Iterator[Stream]:
     """Yield single frames in several pieces."""
     yield from (cut_every(step, Stream((word,))) for word in WORDS for step in (3, 1))
-    yield from (Stream((word,), (4,)) for word in FRAGILE_WORDS)
+    yield from (Stream((word,), (4,)) for word in (*FRAGILE_WORDS, CONTROL_CHARACTERS))
     yield from (Stream(("x",), (3, length + 3), length) for length in BOUNDARY_SIZES)
-    yield cut_every(1 << 16, Stream(("x",), times=LIMIT))
+    yield cut_every(2**16 - 1, Stream(("ö",), times=LIMIT // 2))  # Every other cut splits a character.
     for _ in range(15 * size):
         yield _cut_randomly(random, Stream((random_message(random),), times=log_int(random, 1, 1000)))
 
@@ -143,13 +140,13 @@ def joined_frames(random: Random, size: int) -> Iterator[Stream]:
     yield from map(Stream, (("hi", "a"), ("hi", "hi", ""), ("", "", "a")))
     yield from (Stream(random_messages(random, 2, 12)) for _ in range(12 * size))
     yield Stream(("a",), rounds=1100)
-    yield Stream(("x", "y"), times=LIMIT // 2 + 1)  # The limit applies to each frame, not to the buffer.
+    yield Stream(("x", "y"), times=LIMIT)  # The limit applies to each frame, not to the buffer.
 
 
 def segmented_streams(random: Random, size: int) -> Iterator[Stream]:
     """Yield several frames that are split anywhere, so that a piece may end one frame and begin the next."""
     yield from (_cut_randomly(random, Stream(random_messages(random, 2, 4))) for _ in range(70 * size))
-    yield Stream(("hi",), (5,), interleaved=True)
+    yield from (Stream(("hi",), (cut,), interleaved=True) for cut in (5, 2))
     for _ in range(6 * size):  # A decoder may compact its buffer only after many frames or many bytes.
         stream = Stream(random_messages(random, 2, 3), times=log_int(random, 1, 100), rounds=log_int(random, 2, 50))
         yield _cut_randomly(random, stream)
@@ -193,7 +190,8 @@ def oversized_length(random: Random) -> int:
 class OversizedHeader:
     """Valid frames, and then a header that announces `length` bytes and arrives in pieces of `step` bytes.
 
-    If `joined` is true, the header begins in the same piece as the last valid frame.
+    If `joined` is true, the header begins in the same piece as the last valid frame. If `step` is 0, the piece with the
+    header also contains the whole payload.
     """
 
     before: tuple[str, ...]
@@ -209,6 +207,7 @@ def oversized_headers(random: Random, size: int) -> Iterator[OversizedHeader]:
     for _ in range(4 * size):
         before = random_messages(random, 1, 3)
         yield OversizedHeader(before, oversized_length(random), random.randint(1, 4), random.random() < 0.5)
+    yield OversizedHeader((), LIMIT + 1, 0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -231,7 +230,7 @@ def invalid_payloads(random: Random, size: int) -> Iterator[InvalidPayload]:
     yield from (InvalidPayload((), payload) for payload in INVALID_UTF8)
     yield InvalidPayload((), "e697", step=1)
     yield InvalidPayload(("hi",), "ff", joined=True)
-    yield InvalidPayload((), "ff", padding=2**16)
+    yield InvalidPayload((), "ff", padding=LIMIT - 1)
     for _ in range(4 * size):
         payload = random.choice(INVALID_UTF8) + random_message(random).encode().hex()
         step = random.randint(0, 7)
@@ -243,13 +242,15 @@ def invalid_payloads(random: Random, size: int) -> Iterator[InvalidPayload]:
 class StreamPrefix:
     """The first `size` bytes of a stream, with one piece for each frame, or in pieces of `step` bytes.
 
-    If `joined` is true, an incomplete last frame arrives in the same piece as the frame before it.
+    If `joined` is true, an incomplete last frame arrives in the same piece as the frame before it. The text of each
+    message is repeated `times` times.
     """
 
     messages: tuple[str, ...]
     size: int
     step: int = 0
     joined: bool = False
+    times: int = 1
 
 
 def stream_prefixes(random: Random, size: int) -> Iterator[StreamPrefix]:
@@ -261,12 +262,14 @@ def stream_prefixes(random: Random, size: int) -> Iterator[StreamPrefix]:
         stream = Stream(random_messages(random, 1, 3))
         end = min(stream.ends[-1], random.choice(stream.ends) + random.randint(-2, 5))
         yield StreamPrefix(stream.messages, end, random.choice((0, 0, 1, 3)), random.random() < 0.5)
+    yield StreamPrefix(("x",), LIMIT + 3, step=2**16, times=LIMIT)
 
 
 # Test cases for `exchange` and `serve`, which describe the behavior of the peer.
 
 HELLO = frame("hello")
 REPLY = "so be it"
+LONG_PAUSE = 1.3  # In seconds. It outlasts a hard-coded timeout of one second.
 
 
 def _short_messages(random: Random) -> tuple[str, ...]:
@@ -309,12 +312,14 @@ class SlowReader:
 
     size: int
     pause: float
+    socket_timeout: float | None = None  # What the caller has left on the socket.
 
 
 def slow_readers(random: Random, size: int) -> Iterator[SlowReader]:
     """Yield messages that one call to `send` cannot handle."""
     yield from (SlowReader(round(log_uniform(random, 20_000, LARGE_MESSAGE)), 0.02) for _ in range(size))
-    yield SlowReader(LIMIT, 0.05)
+    yield from (SlowReader(LARGE_MESSAGE // 3, 0.05, socket_timeout) for socket_timeout in (0.0, 0.001))
+    yield SlowReader(LIMIT, LONG_PAUSE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -322,6 +327,7 @@ class SlowPeer:
     """A peer that keeps a client waiting. `kind` selects its script."""
 
     kind: str
+    stretch: int = 1  # A multiplier for the timeout.
 
 
 ANSWERS_LATE = "answers late"
@@ -330,6 +336,7 @@ ANSWERS_LATE = "answers late"
 def slow_peers(_: Random, __: int) -> Iterator[SlowPeer]:
     """Yield peers that make a little progress just before the deadline, which must not extend it, or none at all."""
     yield from map(SlowPeer, ("stops replying", "dripping", "stops reading", "reads late", "deaf", ANSWERS_LATE))
+    yield SlowPeer("silent", stretch=8)
 
 
 @dataclass(frozen=True, slots=True)
@@ -338,6 +345,7 @@ class Disconnect:
 
     size: int
     resets: bool = False
+    is_early: bool = False  # Whether the client is still sending.
 
 
 def disconnects(random: Random, size: int) -> Iterator[Disconnect]:
@@ -345,6 +353,7 @@ def disconnects(random: Random, size: int) -> Iterator[Disconnect]:
     end = len(frame(REPLY))
     yield from map(Disconnect, (0, 2, 4, end - 1, end))
     yield from (Disconnect(random.randrange(end), resets=True) for _ in range(size))
+    yield Disconnect(0, resets=True, is_early=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -357,6 +366,7 @@ class Session:
     messages: tuple[str, ...]
     slice: int
     times: int = 1
+    pause: float = 0.0  # The seconds that the client waits before it reads.
 
 
 def sessions(random: Random, size: int) -> Iterator[list[Session]]:
@@ -367,7 +377,7 @@ def sessions(random: Random, size: int) -> Iterator[list[Session]]:
     for _ in range(size):
         yield [Session(_short_messages(random), random.randint(1, 7)) for _ in range(2)]
     yield [Session(random_messages(random, 1, 4), 0) for _ in range(12)]
-    yield [Session(("wxö",), 0, LIMIT // 4)]
+    yield [Session(("wxö",), 0, LIMIT // 4, LONG_PAUSE)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -397,10 +407,13 @@ def bad_clients(random: Random, size: int) -> Iterator[BadClient]:
     yield BadClient("crashes inside a payload", HELLO[:6].hex(), "closes")
     yield BadClient("ends its stream inside a header", HELLO[:2].hex(), "half-closes")
     yield BadClient("announces 4 GiB", "ffffffff", "stays")
+    yield BadClient("announces one byte more than LIMIT", f"{LIMIT + 1:08x}", "stays")
     yield BadClient("sends invalid UTF-8", "00000002fffe", "stays")
     yield BadClient("disconnects without reading its echoes", (3 * HELLO).hex(), "closes")
     yield BadClient("crashes during a large echo", "", "resets", large=True)
     yield BadClient("crashes before it sends anything", "", "resets", count=12)
+    yield BadClient("announces 4 GiB", "ffffffff", "closes", bystander=True)
+    yield BadClient("crashes inside a header", HELLO[:2].hex(), "resets", bystander=True)
     yield BadClient("sends a valid frame and then invalid UTF-8", HELLO.hex() + "00000001ff", "closes", bystander=True)
     for _ in range(size):
         length = oversized_length(random)
@@ -421,12 +434,11 @@ class IdleClient:
 SILENT, SLOW = "says nothing", "is slow"
 
 
-def idle_clients(random: Random, size: int) -> Iterator[IdleClient]:
+def idle_clients(_: Random, __: int) -> Iterator[IdleClient]:
     """Yield clients that stop at each point of the protocol, and one that is slow but never stops."""
     yield IdleClient(SILENT)
     yield IdleClient("stops after one message", HELLO.hex())
+    yield IdleClient("stops inside a header", HELLO[:2].hex())
     yield IdleClient("stops inside a payload", HELLO[:7].hex())
     yield IdleClient(f"sends a message of {LARGE_MESSAGE:,} bytes and does not read the echo", large=True)
     yield IdleClient(SLOW)
-    for _ in range(size - 1):
-        yield IdleClient("stops inside a frame", HELLO[: random.randrange(1, len(HELLO))].hex())

@@ -1,7 +1,5 @@
 """The messages and timers that students use in lab02."""
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 
 SERVER = "n1"

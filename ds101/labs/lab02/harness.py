@@ -1,7 +1,5 @@
 """A client without retries, and subclasses that adapt a student's nodes to a stage."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 from zlib import crc32

@@ -1,7 +1,5 @@
 """The steps of each task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import pairwise
@@ -27,7 +25,7 @@ from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import ROUND_TRIP, Allowed, StepFailedError
 from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
-from ds101.labs.stages.state_size import measurable
+from ds101.labs.stages.analysis.state_size import measurable
 from ds101.model.node import Node
 from ds101.text import counted
 
@@ -50,7 +48,7 @@ def _charge(example: Example, outcome: Allowed) -> None:
     _expect_outcome(example, example.start(READER, Charge("ada", WITHIN)), outcome)
 
 
-def _expect_outcome(example: Example, call: PendingCall, outcome: Allowed) -> None:
+def _expect_outcome(example: Example, call: "PendingCall", outcome: Allowed) -> None:
     """Require the outcome of a charge. A failure also shows the reader's last chance to reach that outcome."""
     try:
         example.expect_reply(call, outcome, timeout=OUTCOME_TIMEOUT)

@@ -3,8 +3,6 @@
 The nodes are scripted for this one run, so that they do not reveal the lab's solution.
 """
 
-from __future__ import annotations
-
 from ds101.draw.page import stack_diagrams
 from ds101.draw.picture import Picture
 from ds101.labs.lab02.given import RETRY, SERVER, Charge, Done, Reply, Request, RetryDue

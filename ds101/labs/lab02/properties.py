@@ -1,7 +1,5 @@
 """The graded properties of lab02, in the order of its tasks."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ds101.checks.result import CheckResult, Requirement, broken
@@ -15,14 +13,12 @@ from ds101.labs.lab02.stages import (
     CLIENT_ROUNDS,
     CLIENT_SIMULATIONS,
     SERVER_GROWTH,
-    SERVER_LOSSY_GROWTH,
     SERVER_MODEL_CHECK,
     SERVER_PROCESS,
     SERVER_RETRIES,
     SERVER_SIMULATION,
     VOLATILE_ALONE,
     VOLATILE_GROWTH,
-    VOLATILE_LOSSY_GROWTH,
     VOLATILE_MODEL_CHECK,
     VOLATILE_PROCESSES,
     VOLATILE_RETRIES,
@@ -33,7 +29,7 @@ from ds101.trials import Run
 
 # Task 1: the server executes each operation at most once, and its answers are final.
 
-TIMED_SERVER_STAGES = (SERVER_SIMULATION, SERVER_GROWTH, SERVER_RETRIES, SERVER_PROCESS)
+TIMED_SERVER_STAGES = (SERVER_SIMULATION, *SERVER_GROWTH, *SERVER_RETRIES, SERVER_PROCESS)
 SERVER_STAGES = (SERVER_MODEL_CHECK, *TIMED_SERVER_STAGES)
 server_property = partial(property_of, "lab02", needs=("Server",), trace_filter=without_timer_changes)
 
@@ -104,7 +100,7 @@ def final_cancellation(run: Run) -> CheckResult:
     title="memory stays small",
     display_name="bounded state",
     hint="Which of the stored replies will no client ever ask for again?",
-    stages=(SERVER_GROWTH, SERVER_LOSSY_GROWTH),
+    stages=SERVER_GROWTH,
     trace_filter=measurements,
     show_run=False,
 )
@@ -190,7 +186,7 @@ def success_implies_effect(run: Run) -> CheckResult:
 
 # Task 3: a server that loses its table in a crash stays safe by refusing the messages for other incarnations.
 
-SIMULATIONS = (VOLATILE_ALONE, *VOLATILE_SIMULATIONS, VOLATILE_GROWTH, VOLATILE_RETRIES)
+SIMULATIONS = (VOLATILE_ALONE, *VOLATILE_SIMULATIONS, *VOLATILE_GROWTH, *VOLATILE_RETRIES)
 VOLATILE_STAGES: tuple[Stage, ...] = (*SIMULATIONS, VOLATILE_MODEL_CHECK, VOLATILE_PROCESSES)
 volatile_property = partial(
     property_of, "lab02", needs=("Client", "VolatileServer"), trace_filter=without_timer_changes
@@ -291,7 +287,7 @@ def volatile_failure_implies_no_effect(run: Run) -> CheckResult:
     title="memory stays small, without storage",
     display_name="bounded state (volatile server)",
     hint="Which of the saved replies will no client ever ask for again? Which value must survive a crash?",
-    stages=(VOLATILE_GROWTH, VOLATILE_LOSSY_GROWTH),
+    stages=VOLATILE_GROWTH,
     trace_filter=measurements,
     show_run=False,
 )

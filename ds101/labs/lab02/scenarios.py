@@ -1,9 +1,8 @@
 """The operations, value domains and permitted faults for a server alone, and for a server with ticket readers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from itertools import cycle, product
 from random import Random
 from typing import Any
 
@@ -11,16 +10,16 @@ from ds101.history import Call
 from ds101.labs.lab02.given import RETRY, SERVER, Cancel, Cancelled, Charge, Read, Refused, Reply, Request
 from ds101.labs.lab02.harness import NEVER_USED, UNADDRESSED, Inspect
 from ds101.labs.lab_system import LabSystem
-from ds101.labs.stages.state_size import Measure
+from ds101.labs.stages.analysis.state_size import Measure
 from ds101.model.messages import Message
 from ds101.trials import Trial, TrialGenerator, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
+from ds101.trials.generation.planning import NAMES, with_faults
 from ds101.trials.generator import GeneratedTrials
-from ds101.trials.planning import NAMES
-from ds101.trials.reductions import requests_of, with_requests
 from ds101.trials.scales import log_int, log_uniform, similar_strings
+from ds101.trials.shrinking.reductions import requests_of, with_requests
 from ds101.trials.system import Operation, node_names
 from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY
@@ -30,6 +29,7 @@ MIN_DEADLINE = 0.6  # seconds
 MAX_DEADLINE = 8.0  # seconds
 TIMEOUT = 0.3  # How long a client waits for the server, and how long a passenger waits after the deadline.
 MAX_SILENCE = 200.0  # The longest time, in seconds, that a client is silent before an old message arrives.
+DAY = 86_400.0  # seconds
 FIRST_NUMBERS = (1, 1, 1, 2, 8, 9, 98, 254, 2**31 - 2, 2**53)
 # A server that keeps everything in one dictionary confuses these cards with its clients or with its own keys.
 CONFUSING_CARDS = (*NAMES, "c1", "n2", "charges", "answers", "incarnation")
@@ -116,7 +116,7 @@ def _client_messages(
     def new(turn: Turn) -> int:
         number = max(numbers(turn))
         if turn.earlier:
-            number += random.choice((1, 1, 1, 1, 2, 11))
+            number += random.choice((1, 1, 1, 2, 11, 5_000))
         return number
 
     def old(turn: Turn) -> int:
@@ -216,6 +216,21 @@ def server_behind_relays(random: Random) -> LabSystem:
     cards = _cards(random)
     readers = reader_names(log_int(random, 1, 10))
     return _network(readers, cards, _client_messages(random, cards, [0], MAX_SILENCE))
+
+
+def long_outages(random: Random) -> LabSystem:
+    """Many clients, which send each pair of messages for one operation across a silence, and then across a crash."""
+    readers = reader_names(56)  # A simulation can have 60 nodes.
+    # Only a crash can last a day without cost. Otherwise, a server's periodic timer could exhaust the limit on events.
+    silence = 2 * MAX_SILENCE
+    crash = list(begin_and_end(silence + 1, silence + 1 + DAY, "crash", SERVER))
+    times = 0, silence, silence + 2 + DAY
+    workload: dict[str, list[Call]] = {}
+    for reader, cancels in zip(readers, cycle(product((False, True), repeat=len(times)))):
+        messages = [Cancel(reader, 1) if is_cancel else Request(reader, 1, reader) for is_cancel in cancels]
+        calls = [TimedCall(reader, message, TIMEOUT, at=at) for at, message in zip(times, messages, strict=True)]
+        workload[f"c{reader[1:]}"] = [*calls, Call(SERVER, Read(reader), TIMEOUT)]
+    return replace(_network(readers, (), ()), faults=(), crashable=(), fixed_workload=workload, fixed_faults=crash)
 
 
 class WithFinalRetries(TrialGenerator):
@@ -321,6 +336,17 @@ def numbered_rounds(random: Random) -> LabSystem:
     return replace(system, settings={**system.settings, "positive_numbers": True})
 
 
+def deadline_limits(random: Random, _: int) -> Iterator[Trial]:
+    """Yield charges with deadlines across the whole range, which lose messages for some, most or all of that time."""
+    deadlines = MIN_DEADLINE, log_uniform(random, MIN_DEADLINE, MAX_DEADLINE), MAX_DEADLINE
+    for within, lost, share in product(deadlines, (["Request"], ["Reply"], ["Request", "Cancel"]), (0.4, 0.9, 1.1)):
+        first, second = (TimedCall(reader, Charge("A", within), within + TIMEOUT, at=1) for reader in reader_names(2))
+        drops = [[*begin_and_end(1, 1 + share * within, "drop", kind, ANY, ANY, 10**6)] for kind in lost]
+        # Only n2 has heard from the server when the losses begin.
+        workload: dict[str, list[Call]] = {"ada": [_charge("n2", "A"), first], "bob": [second]}
+        yield with_faults(Trial(None, random.randrange(2**31), workload=workload, settings={"READERS": 2}), drops)
+
+
 def for_processes(system: LabSystem) -> LabSystem:
     """Scale a system down to about two seconds of real time."""
     loss = faults.LOSS.between((SERVER, ANY)) if len(system.names) == 1 else faults.LOSS
@@ -341,10 +367,12 @@ def thousand_operations(random: Random, _: int, lost: int = 0) -> Iterator[Trial
         client = reader_names(2)[index % 2]
         number = (index + 1) // 2
         card = f"card {index % 5}"
-        first = Cancel(client, number) if index % 4 == 0 else Request(client, number, card)
+        request, cancel = Request(client, number, card), Cancel(client, number)
+        first = cancel if index % 4 == 0 else request
         messages = [first]
-        if index % 7 == 0:  # The state must not grow with duplicates, late cancellations, refusals or reads either.
-            messages += [first, Cancel(client, number - 1), Request(client, number, card, UNADDRESSED)]
+        if index % 7 == 0:  # The state must not grow with duplicates, late messages, refusals or reads either.
+            late = Cancel(client, number - 1) if index % 3 else Request(client, number - 1, f"card {(index - 2) % 5}")
+            messages += [request, cancel, late, *(replace(sent, incarnation=UNADDRESSED) for sent in (request, cancel))]
             calls.append(Call(SERVER, Read(card), TIMEOUT))
         calls += [Call(client, message, TIMEOUT) for message in messages]
         if index in (2, 50, 1000):

@@ -7,27 +7,20 @@ duplicate messages. Clocks run at the same rate, and there are no Byzantine faul
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab03.given import Ack, AckTimeout, Detector, Heartbeat, Ping, PingRequest, Round, Silence
+from ds101.labs.lab03.given import Ack as Ack
+from ds101.labs.lab03.given import AckTimeout as AckTimeout
+from ds101.labs.lab03.given import Detector as Detector
+from ds101.labs.lab03.given import Heartbeat as Heartbeat
+from ds101.labs.lab03.given import Ping as Ping
+from ds101.labs.lab03.given import PingRequest as PingRequest
+from ds101.labs.lab03.given import Round as Round
+from ds101.labs.lab03.given import Silence as Silence
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab03.lab import LAB
-    from ds101.labs.lab03.pictures import crash_and_restart, detection_times, false_alarm
+    from ds101.labs.lab03.lab import LAB as LAB
+    from ds101.labs.lab03.pictures import crash_and_restart as crash_and_restart
+    from ds101.labs.lab03.pictures import detection_times as detection_times
+    from ds101.labs.lab03.pictures import false_alarm as false_alarm
 
-__all__ = [
-    "LAB",
-    "Ack",
-    "AckTimeout",
-    "Detector",
-    "Heartbeat",
-    "Ping",
-    "PingRequest",
-    "Round",
-    "Silence",
-    "crash_and_restart",
-    "detection_times",
-    "false_alarm",
-]
-__getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "crash_and_restart": "pictures", "detection_times": "pictures", "false_alarm": "pictures"}
-)
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The messages, the timers and the base class that students use in lab03."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from ds101.errors import Mistake

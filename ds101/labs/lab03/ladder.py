@@ -1,7 +1,5 @@
 """The steps of each task. The student's node is always n1, and the steps act for its peers."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NoReturn
 

@@ -1,7 +1,5 @@
 """The pictures of lab03: a false alarm, the speed of detection, and a crash on real processes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

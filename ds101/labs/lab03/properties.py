@@ -1,7 +1,5 @@
 """The graded properties of lab03, in the order of its tasks."""
 
-from __future__ import annotations
-
 from itertools import chain
 
 from ds101.checks.result import CheckResult, Requirement, holds, inconclusive
@@ -24,10 +22,10 @@ from ds101.labs.lab03.stages import ADAPTIVE, FIXED, PROBER, REAL_ADAPTIVE, REAL
 from ds101.labs.resent_messages import resent_messages
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
-from ds101.labs.stages.handler_runs import handler_runs
+from ds101.labs.stages.analysis.handler_runs import handler_runs
 from ds101.text import distinguish
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 # Task 1: a peer is suspected exactly while it has been silent for longer than the timeout.
 

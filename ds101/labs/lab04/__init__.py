@@ -7,30 +7,24 @@ arrives at most once and has a unique ID. The balancer never pauses, and it cras
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab04.given import (
-    Expire,
-    Failed,
-    Forward,
-    Frontend,
-    Ping,
-    Pong,
-    Probe,
-    Request,
-    Response,
-    Result,
-    Retry,
-    stable_hash,
-)
+from ds101.labs.lab04.given import Expire as Expire
+from ds101.labs.lab04.given import Failed as Failed
+from ds101.labs.lab04.given import Forward as Forward
+from ds101.labs.lab04.given import Frontend as Frontend
+from ds101.labs.lab04.given import Ping as Ping
+from ds101.labs.lab04.given import Pong as Pong
+from ds101.labs.lab04.given import Probe as Probe
+from ds101.labs.lab04.given import Request as Request
+from ds101.labs.lab04.given import Response as Response
+from ds101.labs.lab04.given import Result as Result
+from ds101.labs.lab04.given import Retry as Retry
+from ds101.labs.lab04.given import stable_hash as stable_hash
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab04.lab import LAB
-    from ds101.labs.lab04.pictures import dead_backend, latencies, throughput
+    from ds101.labs.lab04.lab import LAB as LAB
+    from ds101.labs.lab04.pictures import dead_backend as dead_backend
+    from ds101.labs.lab04.pictures import latencies as latencies
+    from ds101.labs.lab04.pictures import throughput as throughput
 
-__all__ = [
-    "LAB", "Expire", "Failed", "Forward", "Frontend", "Ping", "Pong", "Probe", "Request", "Response", "Result", "Retry",
-    "dead_backend", "latencies", "stable_hash", "throughput",
-]  # fmt: skip
-__getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "dead_backend": "pictures", "latencies": "pictures", "throughput": "pictures"}
-)
+__getattr__, __dir__ = lazy_imports(__name__)

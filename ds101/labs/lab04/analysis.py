@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab04."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -16,11 +14,11 @@ from ds101.event_pairs import NODE_EVENTS
 from ds101.labs.lab04.harness import BALANCER
 from ds101.labs.lab04.scenarios import JOIN_AT
 from ds101.labs.stages import Aim
-from ds101.labs.stages.violations import Violations
+from ds101.labs.stages.analysis.violations import Violations
 from ds101.text import distinguish
 from ds101.trace import Trace
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 # The requirements that the monitor names in its reports.
 

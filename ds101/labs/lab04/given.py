@@ -1,7 +1,5 @@
 """The messages, the timers, the base class and the hash function that students use in lab04."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The backend, which serves one request at a time."""
 
-from __future__ import annotations
-
 from ds101.labs.lab04.given import Forward, Ping, Pong, Result
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Timer

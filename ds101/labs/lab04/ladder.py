@@ -1,7 +1,5 @@
 """The steps of each task. The backends answer pings but are very slow, so the steps send their results."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The pictures of lab04: a request to a dead backend, and the throughput and latency of balancing policies."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The graded properties of lab04, in the order of its tasks."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections import Counter
 from itertools import groupby
@@ -23,7 +21,6 @@ from ds101.labs.lab04.analysis import (
 from ds101.labs.lab04.given import Response
 from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
-    BACKOFF_STAGES,
     GROWTH,
     HEALTH_STAGES,
     LEAST_LOADED_STAGES,
@@ -35,10 +32,10 @@ from ds101.labs.lab04.stages import (
 from ds101.labs.resent_messages import resent_messages
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
-from ds101.labs.stages.handler_runs import handler_runs
+from ds101.labs.stages.analysis.handler_runs import handler_runs
 from ds101.text import counted, distinguish, join_names
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 from ds101.verdict import Verdict
 
 # Task 1: every request gets one reply, and the healthy backends take turns.
@@ -236,7 +233,7 @@ def retry_budget(run: Run) -> CheckResult:
     title="exponential backoff with jitter",
     hint="What is the longest wait after attempts 1, 2 and 3? Do you apply MAX_BACKOFF before or after the jitter?",
     needs=("Retrying",),
-    stages=BACKOFF_STAGES,
+    stages=RETRY_STAGES,
     liveness=True,
     trace_filter=without_health_checks,
 )

@@ -1,7 +1,5 @@
 """The systems from which the trials of lab04 are generated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, count, groupby
@@ -17,7 +15,7 @@ from ds101.trials import Trial
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASHES, DUPLICATION, PARTITIONS, PAUSE, UNRELIABLE_LINKS, FaultType
-from ds101.trials.planning import with_faults
+from ds101.trials.generation.planning import with_faults
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
 from ds101.trials.trial import Settings, TimedCall
@@ -68,6 +66,12 @@ def _settings(random: Random, backends: int, timeouts: tuple[float, ...]) -> dic
     speeds = random.choice(((0.02, 0.1, 0.3), (0.02, 0.1, 0.3, 0.7, 1.2), (0.3, 0.7, 1.2, 1.6)))
     service = tuple(round(timeout * random.choice(speeds), 6) for _ in range(backends))
     return {"PERIOD": period, "TIMEOUT": timeout, "service": service}
+
+
+def _retries(attempts: int, backoff: tuple[float, float], cost: int, tokens: int) -> Settings:
+    """Return the settings for retries. `backoff` holds the first limit of a wait and the highest one."""
+    names = ("MAX_ATTEMPTS", "BACKOFF", "MAX_BACKOFF", "RETRY_COST", "MAX_TOKENS")
+    return dict(zip(names, (attempts, *backoff, cost, tokens), strict=True))
 
 
 def forwarding(random: Random) -> LabSystem:
@@ -133,11 +137,7 @@ def for_processes(random: Random) -> LabSystem:
         "TIMEOUT": 0.1,
         "service": (0.005, 0.02, 0.15),
         "margin": 0.5,
-        "MAX_ATTEMPTS": 2,
-        "BACKOFF": 0.04,
-        "MAX_BACKOFF": 0.04,
-        "RETRY_COST": 2,
-        "MAX_TOKENS": 6,
+        **_retries(attempts=2, backoff=(0.04, 0.04), cost=2, tokens=6),
     }
     system = _system(random, settings, list("abcdef"))
     faults = (CRASH.among("n2"), PAUSE.among("n3"))
@@ -339,11 +339,7 @@ def total_outages(random: Random, size: int) -> Iterator[Trial]:
             "PERIOD": 0.1,
             "TIMEOUT": timeout,
             "service": (1.2 * timeout,),
-            "MAX_ATTEMPTS": random.randint(2, 4),
-            "BACKOFF": timeout,
-            "MAX_BACKOFF": 3 * timeout,
-            "RETRY_COST": cost,
-            "MAX_TOKENS": 3 * cost,
+            **_retries(attempts=random.randint(2, 4), backoff=(timeout, 3 * timeout), cost=cost, tokens=3 * cost),
         }
         yield _with_outages(random, settings, "n2")
 
@@ -359,17 +355,14 @@ def _with_outages(random: Random, settings: Settings, node: str) -> Trial:
     return with_faults(trial, outages)
 
 
-def endless_timeouts(random: Random, size: int, *, max_backoff: float = 0.6, requests: int = 72) -> Iterator[Trial]:
-    """Yield trials in which every request uses all of its attempts."""
+def endless_timeouts(random: Random, size: int, *, max_backoff: float = 0.8, requests: int = 73) -> Iterator[Trial]:
+    """Yield trials in which the backend stalls after one request, so that the others use all of their attempts."""
     settings = {
         "PERIOD": 0.4,
         "TIMEOUT": 0.2,
-        "service": (30.0,),
-        "MAX_ATTEMPTS": 6,
-        "BACKOFF": 0.05,
-        "MAX_BACKOFF": max_backoff,
-        "RETRY_COST": 1,
-        "MAX_TOKENS": 300,
+        "service": (0.01,),
+        "stall": (0.72, 30.0),
+        **_retries(attempts=6, backoff=(0.05, max_backoff), cost=1, tokens=301),
     }
     for _ in range(size):
         yield _steady_trial(random, stream(["home"] * requests, rate=40, begin=0.7), settings)
@@ -382,11 +375,7 @@ def stalled_backends(random: Random, size: int) -> Iterator[Trial]:
         "TIMEOUT": 1.0,
         "service": (0.2, 0.2),
         "stall": STALL,
-        "MAX_ATTEMPTS": 4,
-        "BACKOFF": 0.1,
-        "MAX_BACKOFF": 1.0,
-        "RETRY_COST": 10,
-        "MAX_TOKENS": 50,
+        **_retries(attempts=4, backoff=(0.1, 1.0), cost=10, tokens=50),
     }
     for _ in range(size):
         yield _steady_trial(random, stream(["home"] * 110, rate=6, begin=0.7), settings)
@@ -395,11 +384,15 @@ def stalled_backends(random: Random, size: int) -> Iterator[Trial]:
 def growing_cluster(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials that request many keys from three of eight backends, and again after a fourth has joined."""
     settings = {"PERIOD": 0.4, "TIMEOUT": 1.0, "service": (0.001,) * 8}
+    backends = others = node_names(9)[1:]
     for index in range(1 + size):
-        first = random.randint(2, 7)
-        absent = [f"n{number}" for number in range(2, 10) if not first <= number < first + 3]
-        random.shuffle(absent)
-        joining, *others = absent
+        if index % 2 == 0:  # Three neighbors are up, so a backend that inherits from the absent ones gets too much.
+            first = random.randint(0, 5)
+            present = backends[first : first + 3]
+            joining = random.choice([node for node in backends if node not in present])
+        else:  # The four that the previous trial left out, beginning with three that are not neighbors.
+            present, joining = others, random.choice(others[1:3])
+        others = [node for node in backends if node not in (*present, joining)]
         crashes = [list(begin_and_end(0.0, JOIN_AT, "crash", joining))]
         crashes += [list(begin_and_end(0.0, 5.0, "crash", node)) for node in others]
         pattern = KEY_PATTERNS[index % len(KEY_PATTERNS)]
@@ -431,6 +424,27 @@ def mass_outages(random: Random, size: int) -> Iterator[Trial]:
             workload |= stream(["home"] * 12, rate=6 / period, begin=first_at, first_id=len(workload) + 1)
             begin = end + random.uniform(1, 2) * period
         yield with_faults(_steady_trial(random, workload, settings), outages)
+
+
+EXTREMES = (  # The number of backends, PERIOD, TIMEOUT and the settings for retries, each at an end of its range.
+    (1, 0.05, 0.4, _retries(attempts=1, backoff=(0.4, 0.4), cost=1, tokens=301)),
+    (1, 0.05, 0.025, _retries(attempts=6, backoff=(0.0025, 0.04), cost=1, tokens=1)),
+    (8, 0.4, 3.2, _retries(attempts=6, backoff=(3.2, 51.2), cost=10, tokens=301)),
+)
+
+
+def extreme_settings(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which all backends are busy, crash until the largest bucket is empty, and then recover."""
+    for backends, period, timeout, retries in EXTREMES * size:
+        settings = {"PERIOD": period, "TIMEOUT": timeout, "service": (0.3 * timeout,) * backends, **retries}
+        workload: dict[str, list[Call]] = {}
+        for index, key in enumerate(UNUSUAL_KEYS * 14):
+            request = Request((index - 1) * 2**32, f"{key}{index}" if index % 3 == 2 else key)
+            at = round((2 + index / 6) * period, 6)
+            workload[f"c{index + 1}"] = [TimedCall(BALANCER, request, CLIENT_TIMEOUT, at=at)]
+        begin = round(random.uniform(8, 9) * period, 4)
+        crashes = [list(begin_and_end(begin, 16 * period, "crash", node)) for node in node_names(1 + backends)[1:]]
+        yield with_faults(_steady_trial(random, workload, settings), crashes)
 
 
 def _spread_keys(random: Random, slots: int) -> list[str]:
@@ -478,7 +492,7 @@ def _departures(random: Random, keys: Sequence[str], failing: Sequence[str]) -> 
 def new_interpreter(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials that request the same keys before and after a restart, during which a backend may be down."""
     for index in range(3 * size):
-        backends = node_names(1 + random.randint(3, 6))[1:]
+        backends = node_names(1 + (random.randint(3, 6) if index else 8))[1:]
         settings = {"PERIOD": 0.1, "TIMEOUT": 0.1, "service": (0.001,) * len(backends), RESEEDS_HASH: True}
         keys = [f"page {number}" for number in random.sample(range(100), 12)]
         before = stream(keys, rate=200, begin=0.2)

@@ -7,29 +7,20 @@ are no Byzantine faults.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab05.given import Look, Post, Room, Said, Say, Shown, Stamped
+from ds101.labs.lab05.given import Look as Look
+from ds101.labs.lab05.given import Post as Post
+from ds101.labs.lab05.given import Room as Room
+from ds101.labs.lab05.given import Said as Said
+from ds101.labs.lab05.given import Say as Say
+from ds101.labs.lab05.given import Shown as Shown
+from ds101.labs.lab05.given import Stamped as Stamped
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab05.harness import backwards, loggers, post_letters
-    from ds101.labs.lab05.lab import LAB
-    from ds101.labs.lab05.pictures import two_rooms
+    from ds101.labs.lab05.harness import backwards as backwards
+    from ds101.labs.lab05.harness import loggers as loggers
+    from ds101.labs.lab05.harness import post_letters as post_letters
+    from ds101.labs.lab05.lab import LAB as LAB
+    from ds101.labs.lab05.pictures import two_rooms as two_rooms
 
-__all__ = [
-    "LAB",
-    "Look",
-    "Post",
-    "Room",
-    "Said",
-    "Say",
-    "Shown",
-    "Stamped",
-    "backwards",
-    "loggers",
-    "post_letters",
-    "two_rooms",
-]
-__getattr__, __dir__ = lazy_imports(
-    __name__,
-    {"LAB": "lab", "two_rooms": "pictures"} | dict.fromkeys(("backwards", "loggers", "post_letters"), "harness"),
-)
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab05."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import pairwise

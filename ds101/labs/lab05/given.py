@@ -1,7 +1,5 @@
 """The log entries and the chat room that students use in lab05."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from ds101.model.messages import Message

@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab05."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import product

@@ -1,7 +1,5 @@
 """The steps of each task."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import zip_longest

@@ -3,8 +3,6 @@
 The nodes are scripted for this one run, so that they do not reveal the lab's solution.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ds101.labs.lab05.given import Room

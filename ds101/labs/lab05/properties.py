@@ -1,7 +1,5 @@
 """The graded properties of lab05, in the order of its tasks."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from functools import partial
 from itertools import combinations, permutations

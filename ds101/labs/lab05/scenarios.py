@@ -1,7 +1,5 @@
 """The operations, value domains and permitted faults of each task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from random import Random
@@ -10,7 +8,7 @@ from ds101.history import Call
 from ds101.labs.lab05.given import Say
 from ds101.labs.lab05.harness import Sort, Work, Write
 from ds101.labs.lab_system import LabSystem
-from ds101.trials import Trial, Turn
+from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
@@ -22,9 +20,10 @@ from ds101.trials.fault_types import (
     Window,
     link_fault,
 )
-from ds101.trials.reductions import with_smaller_field
 from ds101.trials.scales import log_int, log_uniform, similar_strings
+from ds101.trials.shrinking.reductions import with_smaller_field
 from ds101.trials.system import node_names
+from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY_NODE
 
 UNIT = 0.01  # seconds
@@ -36,6 +35,7 @@ MAX_POSTS = 150  # A correct solution may deliver a whole hold-back queue recurs
 # Counters pass these values during a trial. A correct clock may catch up one step at a time, which rules out 2**32.
 BOUNDARIES = (10, 10, 100, 2**8, 1000, 2**16, 10**6)
 UNUSUAL_POSTS = ("", " yes ", "n1: yes", "yes\nno", "yes " * 70)
+LONG_DELAY = 100.0  # seconds. Periodic timers would make a much longer trial too expensive.
 
 BURST_CHANCE = 0.15  # A node may have many local events in a row instead of one.
 UNUSUAL_POSTS_CHANCE = 0.2  # A chat may use `UNUSUAL_POSTS`.
@@ -133,6 +133,12 @@ def logs(random: Random, n: int = 0) -> LabSystem:
     )
 
 
+def far_ahead(random: Random, system: LabSystem) -> LabSystem:
+    """Let one of a system's three counters begin just below the largest timestamp that the lab allows."""
+    head_starts = random.sample((0, 0, max(BOUNDARIES) - 2), 3)
+    return replace(system, settings={**system.settings, "HEAD_STARTS": tuple(head_starts)}, max_operations=30)
+
+
 def chats(random: Random, n: int = 0) -> LabSystem:
     """Chat nodes whose posts have unique strings, or strings that repeat and are easy to confuse."""
     system = _nodes(random, n)
@@ -187,12 +193,10 @@ def backlogs(random: Random) -> LabSystem:
     last_written = 60 * UNIT
     backlog_delay = last_written + 2 * first_sent
     system = _nodes(random, 3)
-    author_weight = random.choice((4, 30))
-    bystander_weight = random.choice((1, 4))
     return replace(
         system,
         operations=[lambda turn: Say(f"post {turn.number}")],
-        servers=[author] * author_weight + [bystander] * bystander_weight + [receiver],
+        servers=[author, bystander] * 4 + [receiver],
         max_operations=MAX_POSTS - 2,
         faults=(),
         warm_up=first_sent + UNIT,
@@ -207,6 +211,39 @@ def backlogs(random: Random) -> LabSystem:
             FaultEvent(0.0, "stale", (author, bystander, ("stale", 1.0)), 4),
         ],
     )
+
+
+def _scattered(system: LabSystem, ends: Sequence[str], max_delay: float) -> LabSystem:
+    """Let two copies of each message of a link's first second arrive, each after a delay of its own."""
+    link = (*ends, ("delay", (0.0, max_delay)), ("reorder", 1.0), ("duplicate", 1.0))
+    faults = [*system.fixed_faults, *begin_and_end(0.0, 1.0, "one link", *link, number=5)]
+    return replace(system, faults=(), fixed_faults=faults)
+
+
+def _dialogues(random: Random) -> LabSystem:
+    """A backlog in which only the first post is delayed, so that it certainly arrives last."""
+    system = backlogs(random)
+    return replace(system, fixed_faults=system.fixed_faults[:2])
+
+
+def _monologues(random: Random) -> LabSystem:
+    """A backlog with one author. The latency is constant, so two clients post each text at the same instant."""
+    system = _dialogues(random)
+    strings = random.choices((*UNUSUAL_POSTS, "oui, ça va"), k=system.max_operations // 2)
+    calls = [TimedCall(system.servers[0], Say(text), CLIENT_TIMEOUT, at=system.warm_up) for text in strings]
+    workload = {**system.fixed_workload, "ada": calls, "bob": calls}
+    system = replace(system, operations=(), fixed_workload=workload, latency=(0.0005, 0.0005))
+    return _scattered(system, system.servers[:2], 30 * UNIT)  # The link between the author and the bystander.
+
+
+def _late_chats(random: Random) -> LabSystem:
+    return _scattered(replace(chats(random, n=3), max_operations=20), (ANY_NODE, ANY_NODE), LONG_DELAY)
+
+
+def extreme_chats(random: Random, size: int) -> Iterator[Trial]:
+    """Yield two brief chats with long queues, and one with long delays, which a solution's heartbeats may overflow."""
+    for system in _monologues, _dialogues, _late_chats:
+        yield from FullTrials(system)(random, size)
 
 
 def for_processes(random: Random, system: LabSystem) -> LabSystem:

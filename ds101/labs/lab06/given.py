@@ -1,7 +1,5 @@
 """The messages, timers and base class that students use in lab06."""
 
-from __future__ import annotations
-
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node
 

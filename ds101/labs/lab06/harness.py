@@ -1,7 +1,5 @@
 """Randomized peers. Each trial overrides their settings, in which durations are multiples of LEASE."""
 
-from __future__ import annotations
-
 from ds101.labs.lab06.given import (
     LOCK,
     Acquire,

@@ -1,7 +1,5 @@
 """The steps of each task."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from math import ceil
 from typing import NoReturn

@@ -1,7 +1,5 @@
 """Figures for lab06: a delayed write with and without fencing, and the timeline of the worked example."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.draw.page import stack_diagrams

@@ -1,7 +1,5 @@
 """The graded properties of lab06, in the order of its tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -28,19 +26,11 @@ from ds101.labs.lab06.analysis import (
 )
 from ds101.labs.lab06.given import STORE, Granted, Read, Refused, Text, Write, Written
 from ds101.labs.lab06.scenarios import AUDITOR
-from ds101.labs.lab06.stages import (
-    HOLDER_SIMULATION,
-    HOLDER_TIMING,
-    LATE_REFUSALS,
-    LOCK_SIMULATION,
-    LOCK_TIMING,
-    STORE_STAGES,
-    SYSTEM_STAGES,
-)
+from ds101.labs.lab06.stages import HOLDER_STAGES, LOCK_STAGES, STORE_STAGES, SYSTEM_STAGES
 from ds101.labs.resent_messages import resent_messages
 from ds101.labs.specification import display_name_of, property_of
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 from ds101.verdict import Verdict
 
 # Task 1: the store refuses stale tokens and keeps what it accepts.
@@ -173,14 +163,8 @@ def durable_writes(run: Any) -> CheckResult:
 # These properties and those of task 3 are `liveness`, because an interleaving without times cannot show their
 # violations.
 
-lock_property = partial(
-    property_of,
-    "lab06",
-    needs=("LockService",),
-    stages=(LOCK_SIMULATION, LOCK_TIMING),
-    liveness=True,
-    trace_filter=essential_events,
-)
+timed_property = partial(property_of, "lab06", liveness=True, trace_filter=essential_events)
+lock_property = partial(timed_property, needs=("LockService",), stages=LOCK_STAGES)
 
 
 def _result(run: Run, title: str, *prerequisites: str) -> CheckResult:
@@ -250,8 +234,7 @@ def lock_liveness(run: Run) -> CheckResult:
 
 # Task 3: the holder writes only during its leases, and the three parts work together.
 
-timed_property = partial(property_of, "lab06", liveness=True, trace_filter=essential_events)
-holder_property = partial(timed_property, needs=("Holder",), stages=(HOLDER_SIMULATION, LATE_REFUSALS, HOLDER_TIMING))
+holder_property = partial(timed_property, needs=("Holder",), stages=HOLDER_STAGES)
 system_property = partial(timed_property, needs=("Store", "LockService", "Holder"), stages=SYSTEM_STAGES)
 
 NO_EARLIER_TURN = Requirement(

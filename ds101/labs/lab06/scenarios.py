@@ -1,23 +1,23 @@
 """The settings, operations and permitted faults of each task."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from random import Random
+from typing import Any
 
 from ds101.history import Call
 from ds101.labs.lab06.given import LOCK, STORE, Read, Save, Write
 from ds101.labs.lab_system import LabSystem
 from ds101.model.messages import Message
-from ds101.trials import Trial, Turn
+from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP, PARTITIONS, PAUSE, UNRELIABLE_LINKS, FaultType, Window
-from ds101.trials.reductions import requests_of, with_requests
 from ds101.trials.scales import log_uniform, similar_strings
+from ds101.trials.shrinking.reductions import requests_of, with_requests
 from ds101.units import Seconds
+from ds101.world.faults import ANY_NODE
 
 HOLDERS = ("n1", "n2", "n3", "n4", "n10", "n11", "n5", "n6", "n7", "n12")
 AUDITOR = "audit"  # The client that uses the system at the end. Earlier replay lines contain this name.
@@ -26,6 +26,8 @@ FIRST_TOKENS = (1, 1, 8, 98, 2**53)
 REFUSED_TOKEN = 2  # `ErraticStore` refuses the writes with this token, and accepts those with the next two.
 MIN_RENEWAL = 0.05  # seconds
 PROCESS_TIMING = {"LEASE": 0.5, "DRIFT": 1.1, "RENEWAL": 0.1}
+# LEASE, DRIFT and RENEWAL at the ends of their ranges: the shortest lease, and the longest with few or many renewals.
+LIMITS = ((0.2, 1.33, MIN_RENEWAL), (8, 2, 1.333), (8, 1, 2.666), (8, 1, MIN_RENEWAL))
 
 
 def _timing(random: Random, max_drift: float = 2.0, min_requests: int = 3) -> dict[str, float]:
@@ -178,19 +180,55 @@ def with_extreme_timing(build: Callable[[Random, dict[str, float]], LabSystem], 
     return replace(system, max_operations=20, max_faults=2, max_outage=2, settle=min(system.settle, 3 * lease))
 
 
+def _steady_saves(node: str, count: int, gap: Seconds) -> list[Call]:
+    return [Call(node, Save(f"v{number}"), gap, gap) for number in range(count)]
+
+
+def _with_outages(system: LabSystem, begin: Seconds, *outages: tuple[Any, ...]) -> LabSystem:
+    """Replace the generated faults and operations with outages in a row. Each begins with its length in leases."""
+    faults = list(system.fixed_faults)
+    for number, (leases, *fault) in enumerate(outages, start=len(system.names)):
+        faults += begin_and_end(begin, begin + leases * system.unit, *fault, number=number)
+        begin += (leases + 1) * system.unit  # The system recovers for one lease.
+    # The small unit lets the outages alone decide the trial's length.
+    return replace(system, unit=system.unit / 10, operations=(), faults=(), fixed_faults=faults)
+
+
+def full_queues(random: Random, timing: dict[str, float]) -> LabSystem:
+    """Ten contenders that are all waiting, while a lease expires and then while the service restarts."""
+    behavior = {"HOLDERS": len(HOLDERS), "FIRST_REQUEST": (0.0, 0.3), "MAX_HOLD": 0.1, "MAX_IDLE": 0.0}
+    behavior |= {"GAP_CHANCE": 0.1, "GAP": (0.2, 0.5)}  # Regular retries would restore a lost position in the queue.
+    # After its recovery period, even a service that delays each grant serves every contender in this time.
+    rotation = 2 * timing["LEASE"] + len(HOLDERS) * timing["RENEWAL"]
+    system = replace(_system(random, [LOCK], HOLDERS, timing), settings={**timing, **behavior}, settle=rotation)
+    return _with_outages(system, rotation, (1.2, "partition", [LOCK], list(HOLDERS)), (0.1, "crash", LOCK))
+
+
+def busy_holders(random: Random, timing: dict[str, float]) -> LabSystem:
+    """One holder with a write at every age of a lease that it cannot renew, and after a restart."""
+    system = _system(random, ["n1"], [LOCK, STORE], timing)
+    saves = _steady_saves("n1", 175, system.unit / 50)
+    system = replace(system, settings={**timing, "PHASES": (0.0,)}, fixed_workload={"ada": saves})
+    return _with_outages(system, system.unit / 2, (1.2, "partition", [LOCK], ["n1"]), (0.1, "crash", "n1"))
+
+
+def at_limits(build: Callable[..., LabSystem], random: Random, size: int) -> Iterator[Trial]:
+    """Yield a trial for each of `LIMITS`."""
+    for lease, drift, renewal in LIMITS:
+        yield from FullTrials(partial(build, timing={"LEASE": lease, "DRIFT": drift, "RENEWAL": renewal}))(random, size)
+
+
 def late_refusals(random: Random) -> LabSystem:
     """One holder with a steady stream of writes, whose refusals arrive after it has acquired a new lease."""
     system = holders(random)
-    lease = system.unit
     behavior = {"PHASES": (0.0, None), "PHASE_SCALE": 0.8, "FIRST_TOKEN": REFUSED_TOKEN, "MAX_REPLY_DELAY": 4.0}
-    saves = [Call("n1", Save(f"v{number}"), lease / 16, lease / 16) for number in range(60)]
     return replace(
         system,
         settings={**system.settings, **behavior},
         operations=(),
         faults=(),
         crashable=(),
-        fixed_workload={"ada": saves},
+        fixed_workload={"ada": _steady_saves("n1", 60, system.unit / 16)},
     )
 
 
@@ -228,6 +266,16 @@ def whole_systems(random: Random, timing: dict[str, float] | None = None, n: int
         settle=RECOVERY_LEASES * lease,
         audit={AUDITOR: [Call(node, Save("audit"), lease, pause) for node in nodes * 4]},
     )
+
+
+def four_holders(random: Random) -> LabSystem:
+    """The largest system, in which each holder gets a turn. Then each kind of node stops, and old writes arrive."""
+    system = whole_systems(random, PROCESS_TIMING, n=4)
+    saves = {f"c{number}": _steady_saves(node, 100, system.unit / 4) for number, node in enumerate(system.servers, 1)}
+    expiries = [(1.2, "partition", [LOCK], list(system.servers))] * 3
+    stops = [(1.2, verb, node) for verb in ("pause", "crash") for node in (LOCK, "n1", STORE)]
+    old_writes = (1.2, "stale", ANY_NODE, STORE, ("stale", 20.0))
+    return _with_outages(replace(system, fixed_workload=saves), 2 * system.unit, *expiries, *stops, old_writes)
 
 
 def on_processes(random: Random) -> LabSystem:

@@ -9,35 +9,28 @@ after its restart. Map and reduce are deterministic, and there are no Byzantine 
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab07.given import (
-    COORDINATOR,
-    COUNT,
-    FILES,
-    Append,
-    Contents,
-    Done,
-    Finished,
-    Job,
-    Member,
-    Overdue,
-    Read,
-    Rename,
-    Renamed,
-    Task,
-    Wait,
-    group,
-)
+from ds101.labs.lab07.given import COORDINATOR as COORDINATOR
+from ds101.labs.lab07.given import COUNT as COUNT
+from ds101.labs.lab07.given import FILES as FILES
+from ds101.labs.lab07.given import Append as Append
+from ds101.labs.lab07.given import Contents as Contents
+from ds101.labs.lab07.given import Done as Done
+from ds101.labs.lab07.given import Finished as Finished
+from ds101.labs.lab07.given import Job as Job
+from ds101.labs.lab07.given import Member as Member
+from ds101.labs.lab07.given import Overdue as Overdue
+from ds101.labs.lab07.given import Read as Read
+from ds101.labs.lab07.given import Rename as Rename
+from ds101.labs.lab07.given import Renamed as Renamed
+from ds101.labs.lab07.given import Task as Task
+from ds101.labs.lab07.given import Wait as Wait
+from ds101.labs.lab07.given import group as group
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab07.harness import PAGES, deploy
-    from ds101.labs.lab07.lab import LAB
-    from ds101.labs.lab07.pictures import half_a_file
+    from ds101.labs.lab07.harness import PAGES as PAGES
+    from ds101.labs.lab07.harness import deploy as deploy
+    from ds101.labs.lab07.lab import LAB as LAB
+    from ds101.labs.lab07.pictures import half_a_file as half_a_file
 
-__all__ = [
-    "COORDINATOR", "COUNT", "FILES", "LAB", "PAGES", "Append", "Contents", "Done", "Finished", "Job", "Member",
-    "Overdue", "Read", "Rename", "Renamed", "Task", "Wait", "deploy", "group", "half_a_file",
-]  # fmt: skip
-__getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "PAGES": "harness", "deploy": "harness", "half_a_file": "pictures"}
-)
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab07."""
 
-from __future__ import annotations
-
 import reprlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The jobs, messages and base class that students use in lab07. The file server is in harness.py."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab07."""
 
-from __future__ import annotations
-
 import json
 import reprlib
 from collections.abc import Callable, Iterable, Sequence
@@ -12,7 +10,7 @@ from typing import ClassVar, TextIO
 from urllib.parse import quote
 
 from ds101.errors import Mistake
-from ds101.explorer.hash_perturbation import perturbed_hashes
+from ds101.explorer.handlers.hash_perturbation import perturbed_hashes
 from ds101.labs.lab07.given import (
     COORDINATOR,
     COUNT,
@@ -315,10 +313,10 @@ LETTERS = "etaoinshrdlu ÄÖß猫🦉/%\t'"
 BOUNDARY_KEYS = ("", " ", "0", "-1", "42", "²", "a", "A", "the", "\0", "\n", "é", "🦉", "\U0010ffff", "word猫" * 300)
 
 
-def random_keys(page: int) -> list[str]:
+def random_keys(page: int, count: int = RANDOM_KEYS) -> list[str]:
     """Return the random keys that this seed generates."""
     random = Random(page)
-    return ["".join(random.choices(LETTERS, k=random.randint(2, 9))) for _ in range(RANDOM_KEYS)]
+    return ["".join(random.choices(LETTERS, k=random.randint(2, 9))) for _ in range(count)]
 
 
 def keys_of(page: int) -> list[str]:

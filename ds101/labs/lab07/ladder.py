@@ -1,7 +1,5 @@
 """The steps of each task."""
 
-from __future__ import annotations
-
 import reprlib
 from collections import Counter
 from collections.abc import Callable, Sequence

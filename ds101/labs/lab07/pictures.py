@@ -1,7 +1,5 @@
 """Figures for lab07: a worker that crashes while writing its output, and the data flow of the worked example."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from itertools import product

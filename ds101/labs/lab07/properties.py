@@ -1,7 +1,5 @@
 """The graded properties of lab07, in the order of its tasks."""
 
-from __future__ import annotations
-
 import reprlib
 from dataclasses import replace
 from math import inf
@@ -46,7 +44,7 @@ from ds101.labs.ruled_out import RuledOut
 from ds101.labs.specification import property_of
 from ds101.text import counted, distinguish
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 from ds101.verdict import Verdict
 
 # Task 1: a key belongs to the same partition in every process.

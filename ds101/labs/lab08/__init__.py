@@ -8,50 +8,27 @@ once migration has had time to complete. A client may give up in the middle of a
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab08.given import (
-    CONTROLLER,
-    FIRST,
-    Balances,
-    Configuration,
-    Decided,
-    GetConfiguration,
-    InstallShard,
-    Join,
-    Leave,
-    Lock,
-    Member,
-    NotMine,
-    Refused,
-    RetryDue,
-    ShardInstalled,
-    Update,
-    ask,
-)
+from ds101.labs.lab08.given import CONTROLLER as CONTROLLER
+from ds101.labs.lab08.given import FIRST as FIRST
+from ds101.labs.lab08.given import Balances as Balances
+from ds101.labs.lab08.given import Configuration as Configuration
+from ds101.labs.lab08.given import Decided as Decided
+from ds101.labs.lab08.given import GetConfiguration as GetConfiguration
+from ds101.labs.lab08.given import InstallShard as InstallShard
+from ds101.labs.lab08.given import Join as Join
+from ds101.labs.lab08.given import Leave as Leave
+from ds101.labs.lab08.given import Lock as Lock
+from ds101.labs.lab08.given import Member as Member
+from ds101.labs.lab08.given import NotMine as NotMine
+from ds101.labs.lab08.given import Refused as Refused
+from ds101.labs.lab08.given import RetryDue as RetryDue
+from ds101.labs.lab08.given import ShardInstalled as ShardInstalled
+from ds101.labs.lab08.given import Update as Update
+from ds101.labs.lab08.given import ask as ask
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab08.lab import LAB
-    from ds101.labs.lab08.pictures import paid_twice
+    from ds101.labs.lab08.lab import LAB as LAB
+    from ds101.labs.lab08.pictures import paid_twice as paid_twice
 
-__all__ = [
-    "CONTROLLER",
-    "FIRST",
-    "LAB",
-    "Balances",
-    "Configuration",
-    "Decided",
-    "GetConfiguration",
-    "InstallShard",
-    "Join",
-    "Leave",
-    "Lock",
-    "Member",
-    "NotMine",
-    "Refused",
-    "RetryDue",
-    "ShardInstalled",
-    "Update",
-    "ask",
-    "paid_twice",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "paid_twice": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__)

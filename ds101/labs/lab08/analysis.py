@@ -6,8 +6,6 @@
 (('x', 10),)
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -24,7 +22,7 @@ from ds101.labs.lab08.scenarios import AUDITOR, DEADLINE
 from ds101.labs.numbered_requests import requests_in
 from ds101.labs.resent_messages import resent_messages
 from ds101.labs.stages import Aim
-from ds101.labs.stages.explain_failure import active_participants
+from ds101.labs.stages.explanations.explain_failure import active_participants
 from ds101.trace import Event, Trace, base_name
 from ds101.trials import Run
 from ds101.trials.system import node_names

@@ -1,7 +1,5 @@
 """The messages, the base class and the client helper that students import for lab08."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
@@ -153,7 +151,7 @@ class RetryDue(Timer):
     """The timer for retrying everything that has not been answered."""
 
 
-def ask(world: World, request: Update) -> Balances | Refused:
+def ask(world: "World", request: Update) -> Balances | Refused:
     """Send an update to one server after another until one of them completes it.
 
     Args:

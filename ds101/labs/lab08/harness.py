@@ -1,7 +1,5 @@
 """The controller with which the student's servers are checked."""
 
-from __future__ import annotations
-
 from ds101.labs.lab08.given import FIRST, Configuration, GetConfiguration, Member
 from ds101.model.messages import Message
 from ds101.model.node import on

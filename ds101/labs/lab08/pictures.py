@@ -1,7 +1,5 @@
 """The opening picture of lab08: a payment is retried after its account has moved to another server."""
 
-from __future__ import annotations
-
 from ds101.draw.page import stack_diagrams
 from ds101.draw.picture import Picture
 from ds101.model.messages import Message

@@ -1,7 +1,5 @@
 """The graded properties of lab08, in the order of its tasks."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
@@ -41,7 +39,7 @@ from ds101.labs.lab08.stages import CONTROLLER_STAGES, MIGRATION_STAGES, TRANSAC
 from ds101.labs.numbered_requests import requests_in
 from ds101.labs.specification import property_of
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 from ds101.verdict import Verdict
 
 # Task 1: the controller balances the shards, moves as few as it can, and numbers its configurations.
@@ -280,7 +278,7 @@ REPLIES_NOT_MINE = Requirement(
     points=5,
     title="the sum stays the same",
     display_name="conservation of money",
-    hint="Which transfer was only partly applied when these accounts were read? What should have made the read wait?",
+    hint="Did this read see only part of a transfer, or old balances from a delayed message? What prevents that?",
     needs=("Bank",),
     stages=TRANSACTION_STAGES,
     trace_filter=without_routine,

@@ -8,42 +8,23 @@ partitioned in one or both directions. There are no Byzantine faults.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab09.given import (
-    Ack,
-    Forward,
-    Installed,
-    Ping,
-    Reply,
-    Request,
-    Server,
-    Tick,
-    Transfer,
-    View,
-    ViewUpdate,
-)
+from ds101.labs.lab09.given import Ack as Ack
+from ds101.labs.lab09.given import Forward as Forward
+from ds101.labs.lab09.given import Installed as Installed
+from ds101.labs.lab09.given import Ping as Ping
+from ds101.labs.lab09.given import Reply as Reply
+from ds101.labs.lab09.given import Request as Request
+from ds101.labs.lab09.given import Server as Server
+from ds101.labs.lab09.given import Tick as Tick
+from ds101.labs.lab09.given import Transfer as Transfer
+from ds101.labs.lab09.given import View as View
+from ds101.labs.lab09.given import ViewUpdate as ViewUpdate
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab09.lab import LAB
-    from ds101.labs.lab09.pictures import kill_primaries, plot_failover, sold_twice
+    from ds101.labs.lab09.lab import LAB as LAB
+    from ds101.labs.lab09.pictures import kill_primaries as kill_primaries
+    from ds101.labs.lab09.pictures import plot_failover as plot_failover
+    from ds101.labs.lab09.pictures import sold_twice as sold_twice
 
-__all__ = [
-    "LAB",
-    "Ack",
-    "Forward",
-    "Installed",
-    "Ping",
-    "Reply",
-    "Request",
-    "Server",
-    "Tick",
-    "Transfer",
-    "View",
-    "ViewUpdate",
-    "kill_primaries",
-    "plot_failover",
-    "sold_twice",
-]
-__getattr__, __dir__ = lazy_imports(
-    __name__, {"LAB": "lab", "kill_primaries": "pictures", "plot_failover": "pictures", "sold_twice": "pictures"}
-)
+__getattr__, __dir__ = lazy_imports(__name__)

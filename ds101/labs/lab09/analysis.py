@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab09."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
@@ -106,7 +104,7 @@ ANSWERS_REQUESTS = RequirementByTask(
     "When there are no faults and the view does not change, the primary answers within 10 periods.",
     "Under which conditions does your handler send no Reply? Do you allow for gaps in a client's request numbers?",
     failover_hint="If a Forward or its Ack is lost, who sends which message again? What happens to the waiting "
-    "requests when the view no longer has a backup?",
+    "requests when the view no longer has a backup? How long do dozens of them take?",
     transfer_hint="If a Transfer or its Installed is lost, who sends which message again? After a view change, do "
     "both servers agree that the transfer is finished, and on the next index? What if the view ends during the "
     "transfer, and the next one has no backup?",

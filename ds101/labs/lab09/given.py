@@ -1,7 +1,5 @@
 """The messages and the base class that students use in lab09."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab09."""
 
-from __future__ import annotations
-
 from ds101.labs.lab09.given import Ping, Reply, Request, Server, View, ViewUpdate
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on

@@ -1,7 +1,5 @@
 """The pictures and experiments of lab09: a lost write, the outage during a failover, and failovers on processes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.cluster.cluster import Cluster

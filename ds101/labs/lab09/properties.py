@@ -1,7 +1,5 @@
 """The graded properties of lab09, in the order of its tasks."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ds101.checks.result import CheckResult

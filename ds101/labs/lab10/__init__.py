@@ -9,40 +9,22 @@ no Byzantine faults.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab10.given import (
-    AS_READ,
-    DEADLINE,
-    PERIOD,
-    Done,
-    Get,
-    Put,
-    Read,
-    Refused,
-    Siblings,
-    Stored,
-    Value,
-    Write,
-)
+from ds101.labs.lab10.given import AS_READ as AS_READ
+from ds101.labs.lab10.given import DEADLINE as DEADLINE
+from ds101.labs.lab10.given import PERIOD as PERIOD
+from ds101.labs.lab10.given import Done as Done
+from ds101.labs.lab10.given import Get as Get
+from ds101.labs.lab10.given import Put as Put
+from ds101.labs.lab10.given import Read as Read
+from ds101.labs.lab10.given import Refused as Refused
+from ds101.labs.lab10.given import Siblings as Siblings
+from ds101.labs.lab10.given import Stored as Stored
+from ds101.labs.lab10.given import Value as Value
+from ds101.labs.lab10.given import Write as Write
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab10.lab import LAB
-    from ds101.labs.lab10.pictures import cut_cable
+    from ds101.labs.lab10.lab import LAB as LAB
+    from ds101.labs.lab10.pictures import cut_cable as cut_cable
 
-__all__ = [
-    "AS_READ",
-    "DEADLINE",
-    "LAB",
-    "PERIOD",
-    "Done",
-    "Get",
-    "Put",
-    "Read",
-    "Refused",
-    "Siblings",
-    "Stored",
-    "Value",
-    "Write",
-    "cut_cable",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "cut_cable": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__)

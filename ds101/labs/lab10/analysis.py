@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab10."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -18,7 +16,7 @@ from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.text import distinguish
 from ds101.trace import Event, Trace, base_name
 from ds101.trials import FaultTimeline, Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 # The requests that reached the nodes, their replies, and the peers that could have helped to serve them.
 
@@ -120,7 +118,7 @@ class Connectivity:
     """The faults of a run, together with the messages between nodes that were lost or slower than `MAX_DELAY`."""
 
     def __init__(self, run: Run) -> None:
-        self._faults = FaultTimeline(run.trace, MARGIN)
+        self._faults = FaultTimeline(run.trace, 0.0 if run.is_simulated else MARGIN)
         delivered = {event.cause: event.at for event in reversed(run.trace.events) if event.kind == "deliver"}
         self._slow = [
             event for event in run.trace if event.kind == "send" and delivered.get(event.id, inf) > event.at + MAX_DELAY

@@ -1,7 +1,5 @@
 """The requests, replies and constants that students import in lab10."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The opening picture of lab10: what a pharmacy reads from two different stores during a partition."""
 
-from __future__ import annotations
-
 from ds101.draw.picture import Picture
 from ds101.draw.timeline import Bar, timeline
 

@@ -1,7 +1,5 @@
 """The graded properties of lab10, in the order of its tasks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
@@ -33,14 +31,13 @@ from ds101.labs.lab10.stages import (
     CONSISTENT,
     CONSISTENT_SAFETY_STAGES,
     CONSISTENT_STAGES,
-    LATE_REPLIES,
     MODEL_CHECK_STAGES,
 )
 from ds101.labs.specification import property_of
-from ds101.labs.stages.trace_filters import requests_and_faults
+from ds101.labs.stages.analysis.trace_filters import requests_and_faults
 from ds101.trace import Trace
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 # Both tasks: a store returns written values, and no others.
 
@@ -113,7 +110,7 @@ def with_refusals_resolved(history: History) -> Iterator[Operation]:
     "return an older one? Can two writes get the same tag, or can a late message or a crash take a replica back "
     "to an older value? Can a reply from before a restart have the same `op` as a new operation?",
     needs=(CONSISTENT,),
-    stages=(*MODEL_CHECK_STAGES, LATE_REPLIES, *CONSISTENT_SAFETY_STAGES),
+    stages=(*MODEL_CHECK_STAGES, *CONSISTENT_SAFETY_STAGES),
     trace_filter=_shortened,
 )
 def linearizability(run: Run | View) -> CheckResult:

@@ -8,27 +8,22 @@ request arrives at most once. Clocks run at the same rate, and there are no Byza
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab11.given import Add, Count, Done, Gossip, Look, Peer, Remove, Round, Seen, Tell, Total
+from ds101.labs.lab11.given import Add as Add
+from ds101.labs.lab11.given import Count as Count
+from ds101.labs.lab11.given import Done as Done
+from ds101.labs.lab11.given import Gossip as Gossip
+from ds101.labs.lab11.given import Look as Look
+from ds101.labs.lab11.given import Peer as Peer
+from ds101.labs.lab11.given import Remove as Remove
+from ds101.labs.lab11.given import Round as Round
+from ds101.labs.lab11.given import Seen as Seen
+from ds101.labs.lab11.given import Tell as Tell
+from ds101.labs.lab11.given import Total as Total
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab11.lab import LAB
-    from ds101.labs.lab11.pictures import counted_twice, spread
+    from ds101.labs.lab11.lab import LAB as LAB
+    from ds101.labs.lab11.pictures import counted_twice as counted_twice
+    from ds101.labs.lab11.pictures import spread as spread
 
-__all__ = [
-    "LAB",
-    "Add",
-    "Count",
-    "Done",
-    "Gossip",
-    "Look",
-    "Peer",
-    "Remove",
-    "Round",
-    "Seen",
-    "Tell",
-    "Total",
-    "counted_twice",
-    "spread",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "counted_twice": "pictures", "spread": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__)

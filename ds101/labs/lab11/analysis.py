@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab11."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The messages, the timer and the base class that students use in lab11."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.model.messages import Message, Timer

@@ -1,8 +1,7 @@
 """The steps of each task. The format of gossip is up to the student, so the steps act only as clients."""
 
-from __future__ import annotations
-
 from ds101.checks.related_events import last_event
+from ds101.history import Operation
 from ds101.labs.lab11.analysis import about_read, busiest_handler
 from ds101.labs.lab11.given import Add, Count, Done, Look, Remove, Seen, Tell, Total
 from ds101.labs.lab11.scenarios import CONVERGENCE_ROUNDS, LONG_PERIOD, MAX_MESSAGES, dissemination_rounds
@@ -16,6 +15,12 @@ from ds101.trials.system import node_names
 from ds101.world.faults import ANY_NODE
 
 NODES = ("n1", "n2", "n3")
+LOSSES_SHOWN = 3
+LONG_WAIT = 2 * LONG_PERIOD  # A shorter timer cannot explain why an item is late.
+RESEND = (
+    "Any message can be lost, so keep sending each item, including those from other nodes. Either send your whole "
+    "state to a new random peer in every round, or repeat an unacknowledged message after one round."
+)
 
 
 def _nodes(part: str, n: int = len(NODES)) -> NodesOf:
@@ -59,10 +64,25 @@ def _expect_items(example: Example, items: list[str], *nodes: str) -> None:
         if sorted(listed) != sorted(items):
             different = [item for item in (*items, *listed) if listed.count(item) != items.count(item)]
             order = ", in any order" if len(items) > 1 else ""
-            example.fail(
-                f"{node} sent Seen with items={shown(listed)}. It should have had items={items}{order}.",
-                about=about_read(example.world.trace, read.operation, different),
-            )
+            headline = f"{node} sent Seen with items={shown(listed)}. It should have had items={items}{order}."
+            _fail_with_gossip(example, headline, read.operation, different[0])
+
+
+def _fail_with_gossip(example: Example, headline: str, read: Operation, item: str) -> None:
+    """End the step with the message that first brought an item to the node, or else with the gossip that was lost."""
+    events = example.world.trace.events
+    carriers = {event.id: event for event in events if event.src and item in repr(list(event.body.values()))}
+    arrivals = {event.dst: event for event in reversed(carriers.values()) if event.kind == "deliver"}
+    drops = [event for event in carriers.values() if event.kind == "drop"]
+    delaying = [drop for drop in drops if drop.dst not in arrivals or drop.at < arrivals[drop.dst].at]
+    if read.node in arrivals or item in read.reply.items or not delaying:  # The gossip may encode its items.
+        example.fail(headline, about=[*about_read(example.world.trace, read, [item]), arrivals.get(read.node)])
+    lost = [carriers[drop.cause] for drop in delaying[-LOSSES_SHOWN:] if drop.cause]
+    fired_at = {event.cause: event.at for event in events if event.kind == "fire"}
+    timers = [event for event in events if event.kind == "set" and event.cause == lost[0].cause]
+    kept = [each for each in timers if each.id in fired_at or not last_event(events, kind="cancel", body=each.body)]
+    wait = next((timer for timer in kept if fired_at.get(timer.id, read.began) - timer.at > LONG_WAIT), None)
+    example.fail(f"{headline}\nNo message with {item!r} reached {read.node}.", about=[read, wait, lost], hint=RESEND)
 
 
 def _expect_total(example: Example, amount: int, *nodes: str) -> None:

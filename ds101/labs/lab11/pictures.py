@@ -1,7 +1,5 @@
 """The pictures of lab11: the effect of a duplicated message, and the speed of gossip."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.draw.page import stack_diagrams

@@ -1,7 +1,5 @@
 """The systems from which the trials of lab11 are generated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import ceil, log2
@@ -15,6 +13,7 @@ from ds101.trials import Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
+    BLACKOUT,
     CRASH,
     CRASHES,
     DELAY,
@@ -28,8 +27,9 @@ from ds101.trials.fault_types import (
     UNRELIABLE_LINKS,
     Window,
 )
-from ds101.trials.reductions import with_smaller_field
+from ds101.trials.generation.planning import renumbered
 from ds101.trials.scales import boundary_integer, log_int, similar_strings, subset
+from ds101.trials.shrinking.reductions import with_smaller_field
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 from ds101.world.faults import ANY_NODE
@@ -39,10 +39,12 @@ from ds101.world.faults import ANY_NODE
 SHORT_PERIOD = 0.05  # seconds
 LONG_PERIOD = 0.4  # seconds
 CONVERGENCE_ROUNDS = 30
+REPLY_TIMEOUT = CONVERGENCE_ROUNDS * LONG_PERIOD  # With either period, a client that waits this long is owed a reply.
 MAX_MESSAGES = 2  # The average number of messages that a node may send per round.
 AUDITOR = "late"  # The client that reads every node at the end. Earlier replay lines contain this name.
 PATIENT_CLIENT = "patient"  # This client waits for `CONVERGENCE_ROUNDS` rounds, and must get every reply.
 CLIENT_TIMEOUT = 0.5  # seconds
+MAX_SMALL_CLUSTER = 16  # In a larger one, many further rounds could exceed the limits on traffic.
 CONSTANT_LOSS = FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", 0.33)))
 
 
@@ -53,6 +55,7 @@ def dissemination_rounds(n: int) -> int:
 
 def _gossiping_nodes(random: Random, n: int) -> LabSystem:
     period = random.choice((SHORT_PERIOD, SHORT_PERIOD, LONG_PERIOD))
+    audit_timeout = REPLY_TIMEOUT if n <= MAX_SMALL_CLUSTER else CLIENT_TIMEOUT
     return LabSystem(
         nodes=n,
         unit=period,
@@ -62,20 +65,20 @@ def _gossiping_nodes(random: Random, n: int) -> LabSystem:
         crashable=node_names(n),
         max_operations=150,
         settle=CONVERGENCE_ROUNDS * period,
-        audit={AUDITOR: [Call(node, Look(), CLIENT_TIMEOUT) for node in node_names(n)]},
+        audit={AUDITOR: [Call(node, Look(), audit_timeout) for node in node_names(n)]},
     )
 
 
 def rumors(random: Random, n: int = 0) -> LabSystem:
     """Nodes that spread a few news items while a third of their messages are lost."""
-    n = n or log_int(random, 2, 16)
+    n = n or log_int(random, 2, MAX_SMALL_CLUSTER)
     system = _gossiping_nodes(random, n)
     news = similar_strings(random)
     return replace(
         system,
         operations=[lambda _: Tell(random.choice(news))],
         max_operations=12,
-        faults=(PAUSE, *PARTITIONS) if n <= 16 else (),
+        faults=(PAUSE, *PARTITIONS) if n <= MAX_SMALL_CLUSTER else (),
         max_faults=3,
         crashable=(),
         fixed_faults=[CONSTANT_LOSS],
@@ -174,6 +177,7 @@ def for_processes(system: LabSystem) -> LabSystem:
         max_clients=3,
         max_operations=min(20, system.max_operations),
         max_outage=6,
+        audit={AUDITOR: [Call(node, Look(), CLIENT_TIMEOUT) for node in system.names]},
     )
 
 
@@ -223,16 +227,33 @@ def backlog(task: Task, updates: Updates, random: Random) -> LabSystem:
     return _partitioned(task(random, 2), [{}, during], seconds=PHASE)
 
 
+def burst(task: Task, updates: Updates, random: Random) -> LabSystem:
+    """Two nodes without faults, one of which has hundreds of patient clients. Half of them undo their additions."""
+    requests = [(update, *_removals(n % 2 * [update])) for n, update in enumerate(updates(random, MANY_UPDATES))]
+    calls = {f"c{n}": [Call("n1", request, REPLY_TIMEOUT) for request in own] for n, own in enumerate(requests, 1)}
+    return replace(_scripted(task(random, 2), []), fixed_workload=calls)
+
+
 def long_partition(task: Task, updates: Updates, random: Random) -> LabSystem:
     """Two nodes that cannot deliver their last updates for hundreds of rounds. Some of these may be removals."""
     batches = _two_batches(random, updates, ("n1", "n2"))
     return _partitioned(task(random, 2), batches, seconds=MANY_ROUNDS * LONG_PERIOD)
 
 
-def many_writers(task: Task, updates: Updates, n: int, random: Random) -> LabSystem:
-    """A cluster in which every node receives an update."""
+def many_writers(task: Task, updates: Updates, n: int, random: Random, *, phases: int = 1) -> LabSystem:
+    """A cluster in which every node receives an update in each phase."""
+    return _scripted(task(random, n), [{node: updates(random, 1) for node in node_names(n)} for _ in range(phases)])
+
+
+def divided_writers(task: Task, updates: Updates, n: int, writers: int, random: Random) -> LabSystem:
+    """A cluster that receives updates during a partition. Then all nodes restart, or one pauses if none may crash."""
     system = task(random, n)
-    return _scripted(system, [{node: updates(random, 1) for node in system.names}])
+    first = {node: updates(random, 2) for node in random.sample(system.names, writers)}
+    outage = BLACKOUT if system.crashable else PAUSE
+    faults = PARTITION.draw(random, system.names, Window(0.0, 2.5 * PHASE, LONG_PERIOD))
+    faults += renumbered(outage.draw(random, system.names, Window(1.5 * PHASE, 2.5 * PHASE, LONG_PERIOD)), 2)
+    system = _scripted(system, [first, {node: _removals(first[node][1:]) for node in first}])
+    return replace(system, fixed_faults=[*system.fixed_faults, *faults])
 
 
 def split_in_half(task: Task, updates: Updates, random: Random) -> LabSystem:
@@ -241,7 +262,7 @@ def split_in_half(task: Task, updates: Updates, random: Random) -> LabSystem:
     system = _scripted(task(random, len(nodes)), _two_batches(random, updates, nodes))
     end = round(PHASE + random.uniform(70, 110) * LONG_PERIOD, 6)
     partition = begin_and_end(PHASE, end, "partition", sorted(nodes[:2]), sorted(nodes[2:]))
-    return replace(system, fixed_faults=list(partition))
+    return replace(system, fixed_faults=[*system.fixed_faults, *partition])
 
 
 def idle_after_restart(task: Task, updates: Updates, random: Random) -> LabSystem:
@@ -269,6 +290,17 @@ def restarts_after_recovery(task: Task, updates: Updates, random: Random) -> Lab
         at = quiet_until + random.uniform(0, 2) * LONG_PERIOD
         faults += begin_and_end(round(at, 6), round(at + LONG_PERIOD, 6), "crash", node, number=len(faults))
     return replace(system, fixed_faults=faults)
+
+
+def used_after_restart(task: Task, updates: Updates, random: Random) -> LabSystem:
+    """A node that merges its peer's updates, restarts, and receives every kind of request before any further gossip."""
+    node, peer = random.sample(("n1", "n2"), 2)
+    first, second = _two_batches(random, updates, [peer])
+    # The read before each removal reveals whether the node still has the item.
+    requests = [request for removal in _removals([*second[peer], *first[peer]]) for request in (Look(), removal)]
+    system = _scripted(task(random, 2), [first, second, {}, {node: [*requests, *updates(random, 1)]}], clients=1)
+    faults = [*begin_and_end(2 * PHASE, 4 * PHASE, "partition", [node], [peer])]
+    return replace(system, fixed_faults=[*faults, *begin_and_end(2.2 * PHASE, 2.6 * PHASE, "crash", node, number=2)])
 
 
 def long_count_history(task: Task, random: Random) -> LabSystem:
@@ -309,14 +341,14 @@ def _partitioned(system: LabSystem, batches: Sequence[Batch], seconds: float) ->
     return replace(_scripted(system, batches), fixed_faults=[*system.fixed_faults, *partition])
 
 
-def _scripted(system: LabSystem, batches: Sequence[Batch]) -> LabSystem:
+def _scripted(system: LabSystem, batches: Sequence[Batch], clients: int = CLIENTS) -> LabSystem:
     """Replace the random operations and faults of a system with one batch of requests per phase."""
     workload: dict[str, list[Call]] = {}
     for phase, batch in enumerate(batches):
         requests = [(node, request) for node in batch for request in batch[node]]
         for number, (node, request) in enumerate(requests):
             call = TimedCall(node, request, CLIENT_TIMEOUT, at=round(phase * PHASE, 6))
-            workload.setdefault(f"c{number % CLIENTS + 1}", []).append(call)
+            workload.setdefault(f"c{number % clients + 1}", []).append(call)
     return replace(
         system,
         unit=LONG_PERIOD,

@@ -8,36 +8,20 @@ at the same rate, and there are no Byzantine faults.
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab12.given import (
-    LOGS,
-    ElectionTimeout,
-    Entry,
-    Heartbeat,
-    HeartbeatDue,
-    HeartbeatReply,
-    Member,
-    RequestVote,
-    Vote,
-)
+from ds101.labs.lab12.given import LOGS as LOGS
+from ds101.labs.lab12.given import ElectionTimeout as ElectionTimeout
+from ds101.labs.lab12.given import Entry as Entry
+from ds101.labs.lab12.given import Heartbeat as Heartbeat
+from ds101.labs.lab12.given import HeartbeatDue as HeartbeatDue
+from ds101.labs.lab12.given import HeartbeatReply as HeartbeatReply
+from ds101.labs.lab12.given import Member as Member
+from ds101.labs.lab12.given import RequestVote as RequestVote
+from ds101.labs.lab12.given import Vote as Vote
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab12.analysis import reigns
-    from ds101.labs.lab12.lab import LAB
-    from ds101.labs.lab12.pictures import forgotten_vote
+    from ds101.labs.lab12.analysis import reigns as reigns
+    from ds101.labs.lab12.lab import LAB as LAB
+    from ds101.labs.lab12.pictures import forgotten_vote as forgotten_vote
 
-__all__ = [
-    "LAB",
-    "LOGS",
-    "ElectionTimeout",
-    "Entry",
-    "Heartbeat",
-    "HeartbeatDue",
-    "HeartbeatReply",
-    "Member",
-    "RequestVote",
-    "Vote",
-    "forgotten_vote",
-    "reigns",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "forgotten_vote": "pictures", "reigns": "analysis"})
+__getattr__, __dir__ = lazy_imports(__name__)

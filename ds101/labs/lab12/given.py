@@ -1,7 +1,5 @@
 """The messages, timers and base class that students use in lab12."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from types import MappingProxyType

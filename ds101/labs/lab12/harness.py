@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab12."""
 
-from __future__ import annotations
-
 from ds101.labs.lab12.given import ElectionTimeout, Heartbeat, HeartbeatDue, HeartbeatReply, Member, RequestVote, Vote
 from ds101.labs.specification import Parts
 from ds101.labs.stages.student_nodes import with_settings, with_stub_handlers

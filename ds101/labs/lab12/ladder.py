@@ -1,10 +1,8 @@
 """The steps of each task. The ladders of lab13 share the settings and the public functions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from ds101.event import Event
 from ds101.labs.lab12.analysis import about_message, about_term, describe_message, is_copy, last_timer_event
@@ -23,8 +21,6 @@ from ds101.trials.system import node_names
 from ds101.units import Seconds
 from ds101.world.faults import CrashPoint
 
-T = TypeVar("T")
-
 # An exchange takes one heartbeat interval, so several of them fit into one election timeout.
 MIN_TIMEOUT, MAX_TIMEOUT, INTERVAL = 1.0, 2.0, 0.1
 TIMING = {"ELECTION_TIMEOUT": (MIN_TIMEOUT, MAX_TIMEOUT), "HEARTBEAT_INTERVAL": INTERVAL}
@@ -36,7 +32,7 @@ WRITE_ORDER_HINT = (
 )
 
 
-def run_until(example: Example, find: Callable[[], T], timeout: Seconds, every: Seconds = INTERVAL) -> T:
+def run_until[T](example: Example, find: Callable[[], T], timeout: Seconds, every: Seconds = INTERVAL) -> T:
     """Let the nodes run until `find` returns a true value or the timeout expires, and return its last result."""
     deadline = example.world.now + timeout
     while not (found := find()) and example.world.now < deadline:

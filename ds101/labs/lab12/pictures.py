@@ -1,7 +1,5 @@
 """Figures for lab12: a node that forgets its vote in a crash, and the leaders of a run over time."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.draw.page import stack_diagrams

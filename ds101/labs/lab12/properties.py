@@ -1,7 +1,5 @@
 """The graded properties of lab12, in the order of its tasks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import pairwise
 
@@ -39,15 +37,16 @@ from ds101.labs.lab12.stages import (
     SAFETY_STAGES,
     SINGLE_VOTE_STAGES,
     SLACK,
+    SLOW_RECOVERY,
     TIMED_STAGES,
     VOTER_STAGES,
 )
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
-from ds101.labs.stages.handler_runs import handler_runs
+from ds101.labs.stages.analysis.handler_runs import handler_runs
 from ds101.text import distinguish
 from ds101.trials import Run
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 # Task 1: a voter grants one vote per term, to the first candidate whose log is sufficiently up to date.
 
@@ -197,13 +196,9 @@ def leader_stability(run: Run) -> CheckResult:
     heartbeats. Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every running
     node and the term no longer changes, if a majority is running and delays are below a tenth of the minimum timeout.
     """
-    rules = (
-        RuleGroup.VOTES_FOR_BETTER_LOG,
-        RuleGroup.VOTES_FOR_EQUAL_LOG,
-        RuleGroup.LEADS_PROMPTLY,
-        RuleGroup.KEEPS_LEADING,
-    )
-    return broken_or_last(check_rules(run, *rules), _check_stable_period(stable_period(run)))
+    voting = (RuleGroup.VOTES_FOR_BETTER_LOG, RuleGroup.VOTES_FOR_EQUAL_LOG, RuleGroup.VOTES_ON_REQUEST)
+    leading = (RuleGroup.ASKS_ALL_PEERS, RuleGroup.LEADS_PROMPTLY, RuleGroup.KEEPS_LEADING)
+    return broken_or_last(check_rules(run, *voting, *leading), _check_stable_period(stable_period(run)))
 
 
 def _check_stable_period(period: StablePeriod | None) -> CheckResult:
@@ -254,7 +249,7 @@ def _instability(period: StablePeriod) -> tuple[Requirement, str, float, list[Ev
     hint="Count the messages for one heartbeat on paper. Which messages does it trigger, and do those trigger further "
     "replies?",
     needs=("Raft",),
-    stages=(RECOVERY, REAL),
+    stages=(RECOVERY, SLOW_RECOVERY, REAL),
     liveness=True,
 )
 def message_complexity(run: Run) -> CheckResult:
@@ -335,7 +330,8 @@ def election_restriction(run: Run | View) -> CheckResult:
     display_name="term monotonicity",
     hint="Which of your handlers does not check the term of its message first? Is every new term stored?",
     needs=("Raft",),
-    stages=(NEW_TERMS, *TIMED_STAGES),
+    # In the first stage, a node that ignores a candidate's term has no leader, so that cannot look like stickiness.
+    stages=(NEW_TERMS, *(stage for stage in TIMED_STAGES if stage is not NEW_TERMS)),
     trace_filter=protocol_events,
 )
 def term_monotonicity(run: Run) -> CheckResult:

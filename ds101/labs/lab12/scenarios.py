@@ -1,21 +1,20 @@
 """The settings, peer behavior and permitted faults of each kind of trial."""
 
-from __future__ import annotations
-
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import product
 from random import Random
 
 from ds101.history import Call
 from ds101.labs.lab12.given import LOGS
 from ds101.labs.lab12.harness import FAST, GRANT, HEARTBEAT, REFUSAL, REPLY, REQUEST, PeerAction
 from ds101.labs.lab_system import LabSystem
-from ds101.trials import Trial, Turn
+from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
-from ds101.trials.reductions import with_smaller_field
+from ds101.trials.shrinking.reductions import with_smaller_field
 from ds101.trials.system import Operation, node_names
 from ds101.trials.trial import Settings, TimedCall
 from ds101.units import Seconds
@@ -23,6 +22,8 @@ from ds101.world.faults import ANY, ANY_NODE
 
 RECOVERY_TIMEOUTS = 30  # A stable leader must exist this many maximum election timeouts after the last fault.
 OBSERVED_TIMEOUTS = 4  # The stable leader is observed for at least this many maximum election timeouts.
+SETTLE_TIMEOUTS = RECOVERY_TIMEOUTS + OBSERVED_TIMEOUTS + 5  # The last duplicates may arrive long after their fault.
+MAX_EQUAL_TIMEOUTS = 20  # Even a solution that rounds its timeouts to a few values does not draw this many equal ones.
 STARTUP_SLACK = 0.3  # In seconds. The clock of a real cluster starts before its fault schedule does.
 LEADER_FAULTS = (faults.ISOLATE_BUSIEST, faults.CRASH_BUSIEST)
 ALL_FAULTS = (*faults.CRASHES, faults.PAUSE, *faults.PARTITIONS, *LEADER_FAULTS, *faults.UNRELIABLE_LINKS)
@@ -41,6 +42,8 @@ OFFSETS = {
     REPLY: (0, 1, 1, -1),
 }
 LARGE_OFFSETS = (2, 6, 95, 300, 70_000, -9, -100)
+# The ends of the system model's ranges: the number of nodes, and the minimum and the maximum election timeout.
+LIMITS = ((3, 0.03, 0.09), (4, 3.0, 6.0), (5, 0.03, 0.06), (5, 3.0, 9.0))
 PERSISTENT_COPIES = 10  # This many copies of a message span more than twice the maximum election timeout.
 
 ANY_SUBJECT_CHANCE = 0.35  # The student's node is chosen from all nodes instead of `USUAL_SUBJECTS`.
@@ -135,22 +138,37 @@ class _PeerBehavior:
 
     def _new_term(self, _: Turn) -> PeerAction:
         """Send a lone request. If the node crashes while handling it, stale requests can arrive next."""
-        # Python shares its objects for integers up to 256, or up to 1,024 in 3.15, which hides a comparison with `is`.
+        # Python shares its objects for integers up to 1,024 (256 in Python 3.14), which hides a comparison with `is`.
         offset = self.random.choice((1, 1, 1, 6, 95, 1_100))
-        return PeerAction(REQUEST, offset, "", _any_sender(self.random), copies=1, rival_copies=0)
+        return _once(self.random, REQUEST, offset)
 
 
 def _any_sender(random: Random) -> int:
     return random.randrange(12)  # This is divisible by every number of peers from 1 to 4.
 
 
+def _once(random: Random, kind: str, offset: int, rival_copies: int = 0) -> PeerAction:
+    return PeerAction(kind, offset, "", _any_sender(random), copies=1, rival_copies=rival_copies)
+
+
+def _scripted(settings: Settings, calls: Sequence[Call], events: Sequence[FaultEvent], settle: Seconds) -> LabSystem:
+    """Return one node among directed peers, with only these actions and faults."""
+    shortest, _ = settings["ELECTION_TIMEOUT"]
+    return LabSystem(
+        nodes=node_names(len(settings["BALLOTS"][0]) + 1),
+        unit=shortest,
+        settings={"PART": "Raft", **settings},
+        fixed_workload={"ada": calls},
+        fixed_faults=events,
+        settle=settle,
+        latency=(shortest / 200, shortest / 60),
+    )
+
+
 def _final_requests(random: Random, director: str, timeout: Seconds) -> list[Call]:
     """Let all rivals request a voter's vote again in the last two terms, and then in a new one."""
-    calls = []
-    for offset in (-1, 0, 1, 0):
-        action = PeerAction(REQUEST, offset, "", _any_sender(random), copies=1, rival_copies=1)
-        calls.append(Call(director, action, timeout, after=timeout / 5))
-    return calls
+    actions = [_once(random, REQUEST, offset, rival_copies=1) for offset in (-1, 0, 1, 0)]
+    return [Call(director, action, timeout, after=timeout / 5) for action in actions]
 
 
 def one_node(part: str, random: Random) -> LabSystem:
@@ -220,8 +238,7 @@ def whole_node(random: Random) -> LabSystem:
     for number in range(random.randint(0, 2)):
         at = round(at + random.uniform(1, 2) * longest, 6)
         crashes += begin_and_end(at, round(at + shortest / 100, 6), "crash", subject, number=number)
-        action = PeerAction(REQUEST, 0, "", _any_sender(random), copies=1, rival_copies=1)
-        calls.append(TimedCall(director, action, shortest, at=at))
+        calls.append(TimedCall(director, _once(random, REQUEST, 0, rival_copies=1), shortest, at=at))
     vote_delay = 0.0
     operations = list(system.operations)
     if random.random() < SLOW_VOTES_CHANCE:
@@ -251,20 +268,12 @@ def restarts_in_new_terms(random: Random) -> LabSystem:
     for number in range(random.randint(2, 4)):
         begin = round(number * 2 * longest, 6)
         kind = random.choice((HEARTBEAT, HEARTBEAT, REQUEST))
-        action = PeerAction(kind, random.choice((1, 2, 6)), "", _any_sender(random), copies=1, rival_copies=0)
-        calls.append(TimedCall(director, action, shortest, at=begin))
+        calls.append(TimedCall(director, _once(random, kind, random.choice((1, 2, 6))), shortest, at=begin))
         crash_at = round(begin + shortest / 2, 6)
         restart_at = round(begin + shortest, 6)
         crashes += begin_and_end(crash_at, restart_at, "crash", subject, number=len(crashes))
-    return LabSystem(
-        nodes=system.nodes,
-        unit=shortest,
-        settings={**system.settings, "BALLOTS": [_ballots(random, peers, subject, win_chance=1.0)]},
-        fixed_workload={"ada": calls},
-        fixed_faults=crashes,
-        settle=3 * longest,
-        latency=system.latency,
-    )
+    ballots = [_ballots(random, peers, subject, win_chance=1.0)]
+    return _scripted({**system.settings, "BALLOTS": ballots}, calls, crashes, settle=3 * longest)
 
 
 def interrupted_term_changes(random: Random) -> LabSystem:
@@ -296,15 +305,7 @@ def interrupted_term_changes(random: Random) -> LabSystem:
         crashes += begin_and_end(armed_at, restart_at, "crash during", subject, handlers[kind], effects, number=number)
         send(kind, 1, _any_sender(random), armed_at)
         send(REQUEST, -1, candidate + 1, restart_at)
-    return LabSystem(
-        nodes=node_names(5),
-        unit=shortest,
-        settings={**FAST, "PART": "Raft", "SUBJECT": subject, "BALLOTS": ballots},
-        fixed_workload={"ada": calls},
-        fixed_faults=crashes,
-        settle=spacing,
-        latency=(shortest / 200, shortest / 60),
-    )
+    return _scripted({**FAST, "SUBJECT": subject, "BALLOTS": ballots}, calls, crashes, settle=spacing)
 
 
 def busy_leader(random: Random) -> LabSystem:
@@ -323,16 +324,27 @@ def busy_leader(random: Random) -> LabSystem:
     calls: list[Call] = []
     for kind, offset in random.sample(messages, len(messages)):
         for _ in range(round(1.5 * shortest / gap)):
-            action = PeerAction(kind, offset, "", _any_sender(random), copies=1, rival_copies=0)
-            calls.append(TimedCall(peers[0], action, shortest, at=round(3 * longest + len(calls) * gap, 6)))
-    return LabSystem(
-        nodes=[subject, *peers],
-        unit=shortest,
-        settings={**timing, "PART": "Raft", "SUBJECT": subject, "BALLOTS": [won, lost]},  # The first term is odd.
-        fixed_workload={"ada": calls},
-        settle=longest,
-        latency=(shortest / 200, shortest / 60),
-    )
+            at = round(3 * longest + len(calls) * gap, 6)
+            calls.append(TimedCall(peers[0], _once(random, kind, offset), shortest, at=at))
+    ballots = [won, lost]  # The first term is odd.
+    return _scripted({**timing, "SUBJECT": subject, "BALLOTS": ballots}, calls, (), settle=longest)
+
+
+def rival_in_large_terms(part: str, kind: str, n: int, timing: Settings, random: Random) -> LabSystem:
+    """Rounds in which a rival's message starts an even term. The node then times out, and wins the odd term."""
+    rival, subject, *others = _best_logs_first(n)
+    ballots = [(rival,) * (n - 1), (rival, *[subject] * len(others))]  # The rival is n1, so its vote comes first.
+    shortest, longest = timing["ELECTION_TIMEOUT"]
+    calls = []
+    for number in range(MAX_EQUAL_TIMEOUTS + 1):  # In the last round, the timer comes due during a pause.
+        at = round(1.5 * number * longest, 6)
+        calls.append(TimedCall(rival, _once(random, kind, 1 if number else max(LARGE_OFFSETS)), shortest, at=at))
+    pause = [*begin_and_end(round(at + shortest / 2, 6), round(at + 1.5 * longest, 6), "pause", subject)]
+    return _scripted({**timing, "PART": part, "SUBJECT": subject, "BALLOTS": ballots}, calls, pause, settle=longest)
+
+
+def _best_logs_first(n: int) -> list[str]:
+    return sorted(node_names(n), key=lambda name: LOGS[name], reverse=True)
 
 
 def smaller_actions(trial: Trial) -> Iterator[Trial]:
@@ -366,7 +378,7 @@ def recovery(random: Random) -> LabSystem:
     system = contested_elections(random)
     shortest, longest = system.settings["ELECTION_TIMEOUT"]
     # Without the nodes that have the best logs, only one candidate can win, and it needs every remaining vote.
-    by_log = sorted(system.names, key=lambda name: LOGS[name], reverse=True)
+    by_log = _best_logs_first(len(system.names))
     minority = (len(by_log) - 1) // 2
     down = random.choice(([], by_log[:minority], random.sample(by_log, minority)))
     at = round(random.uniform(0, 6) * longest, 6)
@@ -378,6 +390,29 @@ def recovery(random: Random) -> LabSystem:
         settle=(RECOVERY_TIMEOUTS + OBSERVED_TIMEOUTS + 1) * longest,
         latency=(shortest / 120, shortest / random.choice((12, 40))),
     )
+
+
+def slow_recovery(is_minority_down: bool, n: int, timing: Settings, random: Random) -> LabSystem:
+    """A whole cluster with different clocks, which must recover although its messages are as slow as they may be."""
+    shortest, longest = timing["ELECTION_TIMEOUT"]
+    events = []
+    for number, node in enumerate(_best_logs_first(n)):
+        # A clock never jumps, so it is set while its node is down.
+        crash, restart = begin_and_end(0.0, shortest, "crash", node, number=number)
+        events += [crash, FaultEvent(0.0, "skew", (node, ("offset", random.uniform(0, 100) * longest)), number)]
+        if not is_minority_down or number >= (n - 1) // 2:
+            events.append(restart)
+    # The restart after a generated crash could revive the minority.
+    kinds = (faults.PAUSE, *faults.PARTITIONS, *faults.UNRELIABLE_LINKS) if is_minority_down else ALL_FAULTS
+    system = LabSystem(nodes=n, unit=shortest, settings=timing, max_operations=0, faults=kinds, fixed_faults=events)
+    return replace(system, max_outage=3, settle=SETTLE_TIMEOUTS * longest, latency=(shortest / 40, shortest / 10.1))
+
+
+def at_limits(systems: Sequence[Callable[..., LabSystem]], random: Random, size: int) -> Iterator[Trial]:
+    """Yield a trial for each system at each of the `LIMITS`."""
+    for system, (n, shortest, longest) in product(systems, LIMITS):
+        timing = {"ELECTION_TIMEOUT": (shortest, longest), "HEARTBEAT_INTERVAL": shortest / 3}
+        yield from FullTrials(partial(system, n, timing))(random, size)
 
 
 def real_processes(_: Random) -> LabSystem:

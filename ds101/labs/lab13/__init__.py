@@ -8,41 +8,24 @@ directions. Timers may fire late, clocks run at the same rate, and there are no 
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab12.given import ElectionTimeout, HeartbeatDue, RequestVote, Vote
-from ds101.labs.lab13.given import (
-    AppendEntries,
-    AppendReply,
-    Entry,
-    InstallSnapshot,
-    Log,
-    NotLeader,
-    Replica,
-    Reply,
-    Request,
-)
+from ds101.labs.lab12.given import ElectionTimeout as ElectionTimeout
+from ds101.labs.lab12.given import HeartbeatDue as HeartbeatDue
+from ds101.labs.lab12.given import RequestVote as RequestVote
+from ds101.labs.lab12.given import Vote as Vote
+from ds101.labs.lab13.given import AppendEntries as AppendEntries
+from ds101.labs.lab13.given import AppendReply as AppendReply
+from ds101.labs.lab13.given import Entry as Entry
+from ds101.labs.lab13.given import InstallSnapshot as InstallSnapshot
+from ds101.labs.lab13.given import Log as Log
+from ds101.labs.lab13.given import NotLeader as NotLeader
+from ds101.labs.lab13.given import Replica as Replica
+from ds101.labs.lab13.given import Reply as Reply
+from ds101.labs.lab13.given import Request as Request
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab13.harness import ask
-    from ds101.labs.lab13.lab import LAB
-    from ds101.labs.lab13.pictures import lost_sale
+    from ds101.labs.lab13.harness import ask as ask
+    from ds101.labs.lab13.lab import LAB as LAB
+    from ds101.labs.lab13.pictures import lost_sale as lost_sale
 
-__all__ = [
-    "LAB",
-    "AppendEntries",
-    "AppendReply",
-    "ElectionTimeout",
-    "Entry",
-    "HeartbeatDue",
-    "InstallSnapshot",
-    "Log",
-    "NotLeader",
-    "Replica",
-    "Reply",
-    "Request",
-    "RequestVote",
-    "Vote",
-    "ask",
-    "lost_sale",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness", "lost_sale": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The messages, log and base class that students use in lab13."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any

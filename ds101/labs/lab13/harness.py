@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab13."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from math import inf
@@ -14,7 +12,7 @@ from ds101.labs.lab12.given import ElectionTimeout, HeartbeatDue, RequestVote, V
 from ds101.labs.lab13.given import AppendEntries, AppendReply, Entry, InstallSnapshot, Replica, Request, is_reply
 from ds101.labs.numbered_requests import request_with_retries
 from ds101.labs.specification import Parts
-from ds101.labs.stages.state_size import measurable
+from ds101.labs.stages.analysis.state_size import measurable
 from ds101.labs.stages.student_nodes import configured, with_settings, with_stub_handlers
 from ds101.model.messages import Message, Timer, decode_body
 from ds101.model.node import Node, handler_for, on, start_node

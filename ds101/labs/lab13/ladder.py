@@ -1,7 +1,5 @@
 """The steps of each task."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -43,7 +41,7 @@ from ds101.labs.ladders import Example, Ladder, Peer
 from ds101.labs.ladders.example import Sent, answers_by_node
 from ds101.labs.ladders.headlines import mismatch, shown
 from ds101.labs.specification import Parts
-from ds101.labs.stages.state_size import Measure, Measured, growth_sentence, measurable, peak
+from ds101.labs.stages.analysis.state_size import Measure, Measured, growth_sentence, measurable, peak
 from ds101.labs.stages.student_nodes import with_settings, with_stub_handlers
 from ds101.model.messages import Message
 from ds101.model.node import Node

@@ -1,7 +1,5 @@
 """Figures for lab13: the scenario of Figure 8 in the Raft paper, with a ticket sale as the entry at risk."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

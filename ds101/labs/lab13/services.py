@@ -26,7 +26,7 @@ class ReplicatedBoxOffice(RaftService, BoxOffice):
     def is_served(self, reply: Any, _: Any, /) -> bool:
         return is_reply(reply)
 
-    def storage_advice(self, part: type[Node], /) -> str:
+    def growth_advice(self, part: type[Node], /) -> str:
         if any(base.__name__ == "CompactStore" for base in part.__mro__):
             return ""
         return "The log of a Store only grows. In Task 4, you will compact it."

@@ -11,38 +11,21 @@ The checks know no protocol. They judge only the clients' history, exceptions an
 
 from typing import TYPE_CHECKING
 
-from ds101.labs.lab14.given import (
-    SHARDS,
-    CompareAndSet,
-    Get,
-    Move,
-    Put,
-    Redirect,
-    Replica,
-    Reply,
-    Request,
-    shard_of,
-)
+from ds101.labs.lab14.given import SHARDS as SHARDS
+from ds101.labs.lab14.given import CompareAndSet as CompareAndSet
+from ds101.labs.lab14.given import Get as Get
+from ds101.labs.lab14.given import Move as Move
+from ds101.labs.lab14.given import Put as Put
+from ds101.labs.lab14.given import Redirect as Redirect
+from ds101.labs.lab14.given import Replica as Replica
+from ds101.labs.lab14.given import Reply as Reply
+from ds101.labs.lab14.given import Request as Request
+from ds101.labs.lab14.given import shard_of as shard_of
 from ds101.lazy import lazy_imports
 
 if TYPE_CHECKING:
-    from ds101.labs.lab14.harness import ask
-    from ds101.labs.lab14.lab import LAB
-    from ds101.labs.lab14.pictures import moving_shard
+    from ds101.labs.lab14.harness import ask as ask
+    from ds101.labs.lab14.lab import LAB as LAB
+    from ds101.labs.lab14.pictures import moving_shard as moving_shard
 
-__all__ = [
-    "LAB",
-    "SHARDS",
-    "CompareAndSet",
-    "Get",
-    "Move",
-    "Put",
-    "Redirect",
-    "Replica",
-    "Reply",
-    "Request",
-    "ask",
-    "moving_shard",
-    "shard_of",
-]
-__getattr__, __dir__ = lazy_imports(__name__, {"LAB": "lab", "ask": "harness", "moving_shard": "pictures"})
+__getattr__, __dir__ = lazy_imports(__name__)

@@ -1,7 +1,5 @@
 """The functions that analyze a run of lab14."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
@@ -38,11 +36,11 @@ from ds101.labs.lab14.scenarios.systems import (
 )
 from ds101.labs.required_evidence import has_read_back_two_values, nodes_that_stored
 from ds101.labs.stages import Aim, RequiredEvidence
-from ds101.labs.stages.state_size import Measured, growth_sentence, peak
+from ds101.labs.stages.analysis.state_size import Measured, growth_sentence, peak
 from ds101.text import join_names
 from ds101.trials import Run, available
 from ds101.trials.adversary.availability import SHOWN_SECONDS, with_final_audit
-from ds101.trials.fault_timeline import Stall
+from ds101.trials.faults.fault_timeline import Stall
 from ds101.trials.run import Audit
 from ds101.units import Seconds
 from ds101.verdict import Verdict
@@ -455,7 +453,7 @@ def _check_lasting_growth(run: Run, sizes: dict[str, list[tuple[int, Measured]]]
                 f"but that of {node} stayed at {late.size:,} bytes or more in the last {WINDOW} of {total:,}. "
                 f"{growth_sentence(early, late)} {_describe_losses(run, node)}"
             )
-    return holds()
+    return run.analysis(check_safety)
 
 
 def _describe_losses(run: Run, node: str) -> str:

@@ -1,7 +1,5 @@
 """The clients' messages and the base class that students use in lab14."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from string import digits

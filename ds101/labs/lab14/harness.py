@@ -1,7 +1,5 @@
 """The course's own code that surrounds a solution of lab14."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 from zlib import crc32
@@ -10,7 +8,7 @@ from ds101.introspection.code_transfer import dump_without_classes
 from ds101.labs.lab14.given import Request, is_reply
 from ds101.labs.numbered_requests import request_with_retries
 from ds101.labs.specification import Parts
-from ds101.labs.stages.state_size import measurable
+from ds101.labs.stages.analysis.state_size import measurable
 from ds101.labs.stages.student_nodes import configured, with_settings
 from ds101.model.messages import Message
 from ds101.model.node import Node, attributes_of, on

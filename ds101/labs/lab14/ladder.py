@@ -1,7 +1,5 @@
 """The steps of each task. They suit any design, because they use only clients, faults and measurements."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -25,9 +23,9 @@ from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import CALL_TIMEOUT, MAX_BYTES, MAX_EVENTS, NodesOf, answers_by_node
 from ds101.labs.ladders.headlines import mismatch
 from ds101.labs.specification import Parts
-from ds101.labs.stages.event_limits import LabSimulation
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.state_size import Measure, Measured, growth_sentence, peak
+from ds101.labs.stages.analysis.state_size import Measure, Measured, growth_sentence, peak
+from ds101.labs.stages.harness.harness_nodes import nodes_for
+from ds101.labs.stages.limits.event_limits import LabSimulation
 from ds101.text import join_names
 from ds101.trials import Run, Trial
 from ds101.trials.fault_schedule import FaultSchedule

@@ -1,7 +1,5 @@
 """The figure for lab14: clients, two replica groups, and a shard that moves from one group to the other."""
 
-from __future__ import annotations
-
 from ds101.draw.picture import Picture
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, path, rectangle, text

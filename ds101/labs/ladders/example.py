@@ -1,13 +1,11 @@
 """`Example`, with which a step talks to a solution. It keeps a line for each action, to show if the step fails."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from copy import copy, deepcopy
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from ds101.checks.result import CheckResult
 from ds101.errors import Crash, CrashKind, Ds101Error, NodeError, Timeout, Unreachable
@@ -33,7 +31,6 @@ if TYPE_CHECKING:  # The package's docstring explains the late imports.
     from ds101.simulation.simulation import Simulation
     from ds101.world.client import PendingCall
 
-M = TypeVar("M", bound=Message)
 NodesOf = Callable[[Parts], Mapping[str, type[Node]]]  # Builds the named nodes from the student's parts.
 
 # The lines of `start`, `send` and `wait`, which are added before the nodes run.
@@ -66,7 +63,7 @@ class Peer(Node):
 
 
 @dataclass(frozen=True)
-class Sent(Generic[M]):
+class Sent[M: Message]:
     """A message that a node has sent, whether or not it arrived, and the virtual time at which it left."""
 
     at: Seconds
@@ -120,7 +117,7 @@ class Example:
     # The simulation
 
     @property
-    def world(self) -> Simulation:
+    def world(self) -> "Simulation":
         """The simulation. Its own methods add no line, so describe a fault that they inject with `note`."""
         return self._world or self._simulate(self._nodes, SEED)
 
@@ -129,7 +126,7 @@ class Example:
         """The events of the simulation, or None if the step has not started one."""
         return self._world.trace if self._world else None
 
-    def begin(self, nodes: NodesOf | None = None, *, seed: int = SEED) -> Simulation:
+    def begin(self, nodes: NodesOf | None = None, *, seed: int = SEED) -> "Simulation":
         """Forget what has happened so far, and start a new simulation of these nodes or of the ladder's."""
         self.close()
         if self._crashed_run is None and self.first_crash():
@@ -145,9 +142,9 @@ class Example:
         self.output.take()
         return self._simulate(nodes or self._nodes, seed)
 
-    def _simulate(self, nodes: NodesOf | None, seed: int) -> Simulation:
-        from ds101.labs.stages.event_limits import LabSimulation
-        from ds101.labs.stages.harness_nodes import nodes_for
+    def _simulate(self, nodes: NodesOf | None, seed: int) -> "Simulation":
+        from ds101.labs.stages.harness.harness_nodes import nodes_for
+        from ds101.labs.stages.limits.event_limits import LabSimulation
         from ds101.world.step_observer import observing_steps, step_observer
 
         if nodes is None:
@@ -304,7 +301,7 @@ class Example:
 
     # Acting as a client
 
-    def start(self, node: str, request: Message, *, client: str = "c1") -> PendingCall:
+    def start(self, node: str, request: Message, *, client: str = "c1") -> "PendingCall":
         """Send a request from a client without waiting, so that something else can happen before its reply."""
         world = self.world
         self.note(f"{node}: {shown(request)}")
@@ -312,11 +309,11 @@ class Example:
         self._returned.append((request, self._calls[-1].operation))
         return self._calls[-1]
 
-    def reply_to(self, call: PendingCall, *, timeout: Seconds = CALL_TIMEOUT) -> Any:
+    def reply_to(self, call: "PendingCall", *, timeout: Seconds = CALL_TIMEOUT) -> Any:
         """Wait for the reply to a call that has been started, and return it, or None if there is none in time."""
         try:
             reply = call.result(timeout)
-        except (Timeout, Unreachable):
+        except Timeout, Unreachable:
             reply = None
         else:
             self._returned.append((reply, call.operation))
@@ -329,7 +326,7 @@ class Example:
             self.note(f"The pending {shown(call.operation.request)} → {outcome}")
         return reply
 
-    def expect_reply(self, call: PendingCall, *allowed: Allowed, timeout: Seconds = CALL_TIMEOUT) -> Any:
+    def expect_reply(self, call: "PendingCall", *allowed: Allowed, timeout: Seconds = CALL_TIMEOUT) -> Any:
         """Wait for the reply to a call that has been started, and end the step unless it is allowed. Return it."""
         reply = self.reply_to(call, timeout=timeout)
         if not any(_matches(reply, option) for option in allowed):
@@ -388,7 +385,7 @@ class Example:
         """Return the current position in the trace. Unlike a time, it separates the events of a single instant."""
         return len(self.world.trace)
 
-    def sent(
+    def sent[M: Message](
         self,
         kind: type[M],
         *,
@@ -418,7 +415,9 @@ class Example:
         self._examine_messages([sent.event for sent in messages if sent.event])
         return messages
 
-    def _messages(self, events: Sequence[Event], kind: type[M], sender: str, receiver: str) -> list[Sent[M]]:
+    def _messages[M: Message](
+        self, events: Sequence[Event], kind: type[M], sender: str, receiver: str
+    ) -> list[Sent[M]]:
         from ds101.simulation.simulation import engine_of
 
         types = engine_of(self.world).types
@@ -504,7 +503,7 @@ def _consequences(events: Sequence[Event]) -> set[str]:
 
 
 def _matches(reply: Message | None, option: Allowed) -> bool:
-    from ds101.labs.stages.extra_messages import as_type
+    from ds101.labs.stages.harness.extra_messages import as_type
 
     if isinstance(option, type):
         return isinstance(reply, option)

@@ -1,7 +1,5 @@
 """Word a step's failure: first what happened, and then what was expected."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import fields
 from itertools import chain

@@ -1,7 +1,5 @@
 """Match the findings about a solution with the results of its check. No verdict changes here."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

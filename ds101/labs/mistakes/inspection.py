@@ -1,7 +1,5 @@
 """Inspect a lab's node for beginners' mistakes. The judge runs this module in the solution's sandbox."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import linecache

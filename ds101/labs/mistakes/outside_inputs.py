@@ -4,8 +4,6 @@ The model checker's probes know which functions do that. They are looked up in t
 calls would alter the student's run, and would miss the lines that a failing run never reaches.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import linecache
@@ -16,6 +14,7 @@ from contextlib import suppress
 from random import Random
 from types import FunctionType
 from typing import Any
+from uuid import uuid8
 
 from ds101.explorer.probes.readings import kind_of_input
 from ds101.introspection.reading_flow import ParsedSource, callee_of, ends_in_logs, source_of
@@ -108,6 +107,8 @@ def _waits_for_keyboard(call: ast.Call, scope: Scope) -> bool:
 
 def _is_repeatable(function: Any, use: ast.AST, source: ParsedSource) -> bool:
     """Return whether a generator is only named as a type, is seeded from `self.random`, or serves as a hash."""
+    if function is uuid8 and isinstance(use, ast.Call) and len(use.args) + len(use.keywords) == 3:
+        return True  # It draws only the blocks that are omitted.
     if function is not Random:
         calls = (node for node in ast.walk(source.function_of(use)) if isinstance(node, ast.Call))
         return any(callee_of(call) == "seed" and call.args for call in calls)

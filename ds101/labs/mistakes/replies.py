@@ -1,7 +1,5 @@
 """Recognize a client's reply that was sent to a node. A handler for it would only hide that mistake."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -9,8 +9,6 @@
 at most once every order: order c1.invoke c1>n2.Charge
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from enum import Enum

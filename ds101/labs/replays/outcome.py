@@ -1,7 +1,5 @@
 """The three outcomes of a replay. One run proves little, so none of them says that a property holds."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ds101.checks.result import CheckResult, inconclusive

@@ -11,8 +11,6 @@ True
 True
 """
 
-from __future__ import annotations
-
 import base64
 import re
 import zlib
@@ -85,7 +83,7 @@ def _decompress(encoded: str) -> bytes:
     stream = zlib.decompressobj()
     try:
         data = stream.decompress(base64.urlsafe_b64decode(f"{encoded}=="), MAX_LINE_BYTES)
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         return b""
     return data if stream.eof else b""
 

@@ -1,6 +1,7 @@
 """What a lab declares so that students can operate its parts."""
 
 from collections.abc import Mapping, Sequence
+from concurrent.futures import Future
 from dataclasses import dataclass
 from typing import Any, ClassVar, Literal, NamedTuple
 
@@ -33,6 +34,7 @@ class Answer(NamedTuple):
     text: str
     body: str | None = None
     media_type: str = "text/plain"
+    late_text: Future[str] | None = None  # If a reply may still come, its description will replace `text`.
 
 
 @dataclass(frozen=True)
@@ -169,8 +171,8 @@ class Service:
     def check(self) -> None:
         """Look for a violation in what has been recorded. This is called several times a second."""
 
-    def storage_advice(self, _: type[Node], /) -> str:
-        """Return a sentence for the student whose class has reached the storage limit, if there is one."""
+    def growth_advice(self, _: type[Node], /) -> str:
+        """Return a sentence for the student whose class stores or sends too much, if there is one."""
         return ""
 
     def role(self, _: str, /) -> Role:

@@ -196,10 +196,16 @@ def _explain(violation: FirstViolation, requests: Requests) -> list[str]:
     answers = {id(operation): _describe(query, operation) for query, operation in requests if operation.outcome == "ok"}
     headline = f"Wrong answer: {answers[id(violation.operation)]}"
     # The answer would have been valid before these operations.
-    later = () if violation.fits_before is None else violation.order[violation.fits_before :]
-    for operation in later:
-        if operation.outcome == "ok" and (operation.ended or 0.0) < violation.operation.began:
-            return [headline, f"That contradicts an earlier answer. {answers[id(operation)]}"]
+    later = () if violation.fits_before is None else range(violation.fits_before, len(violation.order))
+    # The first answer with the latest value is the write that was lost, unless that write went unanswered.
+    contradicted, latest_value = "", None
+    for position in later:
+        operation, value = violation.order[position], violation.states[position + 1]
+        is_earlier = operation.outcome == "ok" and (operation.ended or 0.0) < violation.operation.began
+        if is_earlier and (not contradicted or value != latest_value):
+            contradicted, latest_value = answers[id(operation)], value
+    if contradicted:
+        return [headline, f"That contradicts an earlier answer. {contradicted}"]
     preceding = [answers[id(operation)] for operation in violation.order if operation.outcome == "ok"]
     return [headline, " ".join([NO_ORDER, *preceding[-1:]])]
 

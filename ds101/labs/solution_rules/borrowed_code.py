@@ -11,8 +11,6 @@ part. This is an inspection of the solution's code, so a thorough rewrite gets p
 'uses ds101.labs.lab01.harness'
 """
 
-from __future__ import annotations
-
 import pkgutil
 import re
 from collections.abc import Iterable, Iterator, Sequence

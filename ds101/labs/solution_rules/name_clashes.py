@@ -5,14 +5,12 @@ the harness's types, and those names cannot change, because replay lines contain
 becomes `Retry_`. This happens before a solution is exported, so the judge sees the same names as the notebook.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from typing import Any
 
 from ds101.introspection.code_transfer import walk
-from ds101.model.messages import Message, Timer
+from ds101.model.type_discovery import is_event_type
 
 
 def rename_clashing_types(lab: str, parts: Iterable[Any]) -> None:
@@ -22,7 +20,7 @@ def rename_clashing_types(lab: str, parts: Iterable[Any]) -> None:
         return
     for reference in walk(list(parts)):
         kind = reference.value
-        if _is_event_type(kind) and kind.__name__ in hidden and not kind.__module__.startswith("ds101."):
+        if is_event_type(kind) and kind.__name__ in hidden and not kind.__module__.startswith("ds101."):
             kind.__name__ += "_"
 
 
@@ -30,14 +28,10 @@ def event_types_of(lab: str) -> set[type]:
     """Return the messages and timers that a lab's modules define or import."""
     package = f"ds101.labs.{lab}."
     modules = [module for name, module in list(sys.modules.items()) if f"{name}.".startswith(package)]
-    return {value for module in modules for value in vars(module).values() if _is_event_type(value)}
+    return {value for module in modules for value in vars(module).values() if is_event_type(value)}
 
 
 def public_types_of(lab: str) -> tuple[type, ...]:
     """Return the messages and timers that students import from a lab."""
     module = sys.modules.get(f"ds101.labs.{lab}")
-    return tuple(filter(_is_event_type, vars(module).values())) if module else ()
-
-
-def _is_event_type(value: Any) -> bool:
-    return isinstance(value, type) and issubclass(value, Message | Timer)
+    return tuple(filter(is_event_type, vars(module).values())) if module else ()

@@ -43,18 +43,12 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - aim.py              `Aim`, the situation that a stage's trials are scripted to produce
 - load.py             the stage in which many clients keep retrying at once
 - student_nodes.py    subclasses of a student's node with settings or stub handlers
-- long_waits.py       the part of a stall that a report shows, also if it reached a limit on traffic
-- state_size.py       measuring a node's state, and naming the part that grows
-- student_view.py     a run without the names that belong to the harness
-- harness_nodes.py    building a stage's nodes so that a student's message cannot crash the course's nodes
-- extra_messages.py   how the harness and the properties treat message types that a student defines
-- client_replies.py   checking that each client got a reply of the right type
-- handler_runs.py     a trace as the handlers that ran, each with the messages that it sent
-- violations.py       `Violations`, in which a reference model collects the rules that a run breaks
+- explanations/       turning a failing run into the counterexample that a report shows
+- limits/             when a trial has had too much traffic, or has waited long enough
+- analysis/           helpers with which the labs' properties read a run
+- harness/            the boundary between a student's nodes and the course's
 - model_check.py      `ModelCheckStage`, which explores every interleaving, and its failure
 - simulation.py       `SimulationStage`, which runs trials in the simulation, and its failure
-- event_limits.py     the limits on a simulation's events, which tell a run that is merely long from a storm
-- steady_traffic.py   whether the messages of such a run have a steady rate
 - processes.py        `ProcessStage`, which runs trials on real processes, and its failure
 - builder.py          `StageBuilder`, which creates the stages that run the same nodes
 - parallel.py         running several trials on real processes at the same time
@@ -62,12 +56,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - crash_results.py    the rules that every lab has, and the result for a run that an error has ended
 - attribution.py      deciding whether the solution, the harness or the machine caused an error
 - jitter.py           measuring the machine's scheduling delays during a run
-- discard_output.py   suppressing the output of nodes
 - stage_result.py     the result of one stage for one property, and the base class of failures
-- explain_failure.py  shrinking a failing run, and adding its steps, diagram and replay line
-- malformed_sends.py  reporting a failure at the malformed message that preceded it
-- trace_filters.py    reducing a failing run to the events that a student needs to see
-- pinned_steps.py     the steps that a report never leaves out
 - investigation.py    recording a failing run, and finding the steps to look at first
 - comparison_runs.py  the runs with which a failing run is compared
 - replay.py           repeating a run from its replay line
@@ -76,7 +65,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 from ds101.labs.required_evidence import RequiredEvidence
 from ds101.labs.stages.aim import Aim
 from ds101.labs.stages.evaluator import judge_in_stages
-from ds101.labs.stages.harness_nodes import ProtocolViolationError
+from ds101.labs.stages.harness.harness_nodes import ProtocolViolationError
 from ds101.labs.stages.model_check import ModelCheckStage
 from ds101.labs.stages.processes import ProcessStage
 from ds101.labs.stages.simulation import SimulationStage

@@ -1,7 +1,5 @@
 """`Aim`, the situation that a stage's trials are scripted to produce, and `Reach`, how many of them did."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 

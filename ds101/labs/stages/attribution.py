@@ -4,31 +4,28 @@ A check may deduct points only if the solution is at fault. The decision rests o
 whether a line of the student's code raised it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum, auto
-from typing import TypeVar
 
 from ds101.errors import CrashKind, Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
 from ds101.model.crashes import crash_in
 from ds101.trials.handler_errors import crash_signature
 
-Result = TypeVar("Result")
-
 MAX_ATTEMPTS = 3
 MACHINE_ERRORS = (LaunchError, Timeout, Unreachable, OSError, MemoryError)
+DISK_ERRORS = ("No space left", "File too large", "quota exceeded", "disk space")  # A node reports only the text.
 
 
 class HarnessError(Ds101Error):
     """A run could not be completed, for a reason that is not the solution's fault."""
 
     def __init__(self, cause: str, *, in_lab: bool = False) -> None:
+        remedy = "Free some disk space" if any(text in cause for text in DISK_ERRORS) else "Close other programs"
         super().__init__(
             f"The check could not be completed because of an error in the lab. Please tell its author. {cause}"
             if in_lab
             else "The check could not be completed on this machine, so this result says nothing about your solution. "
-            f"Close other programs and run the check again. The cause was: {cause}"
+            f"{remedy} and run the check again. The cause was: {cause}"
         )
 
 
@@ -40,7 +37,7 @@ class Culprit(Enum):
     UNKNOWN = auto()  # The solution is blamed only if the same error occurs again.
 
 
-def run_reliably(
+def run_reliably[Result](
     first: Callable[[], Result],
     again: Callable[[], Result],
     error_of: Callable[[Result], BaseException | None],
@@ -99,7 +96,7 @@ def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:
         return default
     if crash.kind in (CrashKind.SANDBOX_LOST, CrashKind.LAB_BUG) or (real and crash.kind is CrashKind.RESOURCE):
         return Culprit.HARNESS
-    if crash.location or crash.kind is CrashKind.PROTOCOL_VIOLATION:
+    if crash.location or crash.kind in (CrashKind.PROTOCOL_VIOLATION, CrashKind.TOO_MUCH_DATA):
         return Culprit.SOLUTION
     # The node crashed outside the student's code, for example because its sandbox was killed or timed out. A simulation
     # is deterministic, so it fails again if the solution is the cause. On real processes, a repeat proves nothing.

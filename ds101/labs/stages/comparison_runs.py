@@ -1,7 +1,5 @@
 """The runs with which a lab's failing run is compared, to find the steps that only failing runs have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -12,7 +10,7 @@ from ds101.debugger.analysis import ComparisonRun
 from ds101.labs.replays.line import Runtime
 from ds101.labs.specification import Lab, Parts, Property, find_lab
 from ds101.labs.stages.base import TrialStage, stages_of
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.replay import Replay
 from ds101.labs.stages.trial_runner import StageTrials, check_run
 from ds101.trace import Trace

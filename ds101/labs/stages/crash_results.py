@@ -1,13 +1,11 @@
 """The rules that every lab has, and the result for a run that an error has ended."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, Requirement, broken, inconclusive, to_do
 from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
 from ds101.labs.functions.formatting import with_crash
-from ds101.labs.stages.event_limits import MessageLimitError, RunTooLongError
+from ds101.labs.stages.limits.event_limits import MessageLimitError, RunTooLongError
 from ds101.model.crashes import crash_in, crash_of, node_error
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
@@ -32,6 +30,7 @@ ALLOWED_REPLIES = Requirement(
     denial="A node sent a reply of the wrong type.",
 )
 HANDLER_RETURNS = Requirement("A handler returns promptly.", LOOP_HINT)
+BOUNDED_DATA = Requirement("A node keeps limited data.", "Does a line add this value to itself, as in `a += a + [b]`?")
 NO_FLOOD = Requirement(
     "Messages and timers do not multiply without end.",
     FLOOD_HINT,
@@ -55,11 +54,12 @@ WELL_TYPED_MESSAGES = Requirement(
     "Each field of a message has its declared type.",
     "Where does the sender get the value of that field, and are the arguments in the right order?",
 )
-TRAFFIC_RULES = (NO_FLOOD, BOUNDED_TRAFFIC, MESSAGE_LIMIT)
+TRAFFIC_RULES = (NO_FLOOD, BOUNDED_TRAFFIC, MESSAGE_LIMIT, BOUNDED_DATA)  # Such a run is too large to repeat.
 SLOW_FAILURES = (HANDLER_RETURNS, *TRAFFIC_RULES)  # A run that breaks one of these lasts until a limit.
 RULES = {
     CrashKind.MISTAKE: FOLLOWS_API,
     CrashKind.STUCK: HANDLER_RETURNS,
+    CrashKind.TOO_MUCH_DATA: BOUNDED_DATA,
     CrashKind.NO_HANDLER: HANDLED_MESSAGES,
     CrashKind.ILL_TYPED: WELL_TYPED_MESSAGES,
 }
@@ -82,7 +82,7 @@ def explain_crash(error: BaseException) -> CheckResult:
     if crash.kind is CrashKind.PROTOCOL_VIOLATION:
         return breaking(ALLOWED_MESSAGES, f"{crash.message.removesuffix('.')}.")
     result = broken(str(node_error(replace(crash, location=None))), rule=RULES.get(crash.kind, NO_EXCEPTION))
-    hint = LOOP_HINT if crash.kind is CrashKind.STUCK else FIX_CRASH_FIRST
+    hint = {CrashKind.STUCK: LOOP_HINT, CrashKind.TOO_MUCH_DATA: BOUNDED_DATA.hint}.get(crash.kind, FIX_CRASH_FIRST)
     return with_crash(replace(result, hint=hint), crash)
 
 

@@ -4,8 +4,6 @@ Two probe nodes send each other a message at a fixed interval. If their timers f
 the machine is too busy for any solution to meet its deadlines.
 """
 
-from __future__ import annotations
-
 from typing import Self
 
 from ds101.cluster.cluster import Cluster

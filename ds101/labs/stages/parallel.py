@@ -1,7 +1,5 @@
 """Run several trials on real processes at the same time. They spend most of their time waiting, so this is faster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
@@ -11,6 +9,7 @@ from typing import Any
 
 from ds101.cluster.cluster import Cluster
 from ds101.errors import LaunchError, Mistake, Timeout
+from ds101.model.mode import CHECK_MODE
 from ds101.model.node import Node
 from ds101.output.capture import Tail, diverted_to
 from ds101.processes.interrupts import done_event
@@ -29,6 +28,7 @@ def run_in_parallel(nodes: Callable[[], Nodes], trials: Sequence[Trial]) -> list
     for slot in range(MAX_PARALLEL_TRIALS):
         free_slots.put(slot)
 
+    @CHECK_MODE.applied()  # A thread does not inherit the lab's mode.
     def run(trial: Trial) -> Run:
         slot = free_slots.get()  # This never blocks, because there is one slot per thread.
         try:

@@ -1,7 +1,5 @@
 """The stage that runs trials on real processes, with TCP sockets, SIGKILL, SIGSTOP and network partitions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 
@@ -10,7 +8,7 @@ from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.attribution import MACHINE_ERRORS, HarnessError
 from ds101.labs.stages.base import Outcome, TrialStage
-from ds101.labs.stages.explain_failure import TrialFailure, with_violation
+from ds101.labs.stages.explanations.explain_failure import TrialFailure, with_violation
 from ds101.labs.stages.jitter import JitterProbe
 from ds101.labs.stages.parallel import run_in_parallel, run_on_cluster
 from ds101.labs.stages.simulation import SimulationStage
@@ -18,7 +16,7 @@ from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to
 from ds101.trace import Trace
 from ds101.trials import Counterexample, Run, Trial
 from ds101.trials.evaluation import Check, evaluate
-from ds101.trials.shrink_budget import ShrinkBudget
+from ds101.trials.shrinking.shrink_budget import ShrinkBudget
 from ds101.trials.trial import Nodes, trial_from
 from ds101.verdict import Verdict
 

@@ -1,7 +1,5 @@
 """Repeat a run from its replay line, in the simulation, on real processes or in the model checker."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ds101.checks.result import CheckResult
@@ -15,8 +13,8 @@ from ds101.labs.specification import Parts, Property
 from ds101.labs.stages.attribution import HarnessError
 from ds101.labs.stages.base import BaseStage, stages_of
 from ds101.labs.stages.crash_results import explain_crash
-from ds101.labs.stages.explain_failure import explain_run
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.explanations.explain_failure import explain_run
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.model.node import Node
 from ds101.output.capture import capturing
 from ds101.trace import Trace

@@ -1,7 +1,5 @@
 """The stage that runs trials in the simulation, where a seed gives the same runs on every machine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -13,16 +11,17 @@ from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
 from ds101.labs.stages.base import Outcome, TrialStage
-from ds101.labs.stages.event_limits import LabSimulation, RunTooLongError
-from ds101.labs.stages.explain_failure import (
+from ds101.labs.stages.crash_results import TRAFFIC_RULES
+from ds101.labs.stages.explanations.explain_failure import (
     MAX_EVENTS_TO_SHRINK,
     TrialFailure,
     explain_run,
     relevant_part,
     with_violation,
 )
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.long_waits import beginning_of_stall, shown_stall
+from ds101.labs.stages.explanations.long_waits import beginning_of_stall, shown_stall
+from ds101.labs.stages.harness.harness_nodes import nodes_for
+from ds101.labs.stages.limits.event_limits import LabSimulation, RunTooLongError
 from ds101.labs.stages.model_check import explored_stages
 from ds101.labs.stages.trial_runner import TrialRunner, check_run, checked_up_to_violation
 from ds101.simulation import Simulation
@@ -30,18 +29,18 @@ from ds101.trace import Trace
 from ds101.trials import Counterexample, Run, ShrinkRules, Trial, TrialGenerator
 from ds101.trials.counterexample import shrink_failure
 from ds101.trials.evaluation import Check
-from ds101.trials.fault_actions import TIMED
-from ds101.trials.shrink_budget import ShrinkBudget
+from ds101.trials.shrinking.shrink_budget import ShrinkBudget
 from ds101.trials.trial import Nodes, trial_from
+from ds101.world.faults import TimedLink
 from ds101.world.watchdog import handler_timeout
 
 # These limits apply to each trial. event_limits.py explains which events count.
 # Decoding 20 MB of messages already takes 1 GB of memory.
 MAX_EVENTS, MAX_BYTES = 100_000, 20_000_000
-# A correct but inefficient solution can exceed any limit in a large generated trial. Such a trial is abandoned early
-# and does not count against the solution. A real message storm also occurs in the small trials.
+# A correct but inefficient solution can exceed any limit in a large generated trial. Such a trial is abandoned
+# early, and `TrialRunner` decides whether the other trials are enough for a pass.
 LARGE_TRIAL_OPERATIONS, MAX_BYTES_IN_LARGE_TRIAL = 30, 4_000_000
-TOO_MUCH_TRAFFIC = "Your code produces too much traffic in this trial for it to be checked, which is allowed."
+TOO_MUCH_TRAFFIC = "Your code produces too much traffic in this trial for it to be checked."
 
 
 @dataclass(frozen=True)
@@ -56,10 +55,12 @@ class SimulationStage(TrialStage):
         abandons_scripts: Whether an adversary's trial that exceeds the limits on traffic is left out instead of failed.
         limits_traffic: Whether the task states a limit on messages for these trials. Otherwise, a trial that is merely
             too long for a solution's steady traffic is abandoned.
+        abandons_early: Whether a large generated trial has a lower limit on bytes, which saves time and memory.
     """
 
     abandons_scripts: bool = field(default=True, kw_only=True, compare=False, repr=False)
     limits_traffic: bool = field(default=False, kw_only=True, compare=False, repr=False)
+    abandons_early: bool = field(default=True, kw_only=True, compare=False, repr=False)
     kind = "simulation"
     event_limit_factor: ClassVar[int] = 1
 
@@ -74,7 +75,7 @@ class SimulationStage(TrialStage):
 
     def run(self, nodes: Nodes, trial: Trial) -> Run:
         """Run one trial in a new simulation."""
-        max_bytes = MAX_BYTES_IN_LARGE_TRIAL if self._is_large(trial) else MAX_BYTES
+        max_bytes = MAX_BYTES_IN_LARGE_TRIAL if self.abandons_early and self._is_large(trial) else MAX_BYTES
         simulations: list[Simulation] = []
 
         def simulate(*arguments: Any, **options: Any) -> Simulation:
@@ -89,13 +90,11 @@ class SimulationStage(TrialStage):
         return run
 
     def _simulation(self, trial: Trial, *arguments: Any, **options: Any) -> Simulation:
-        # Abandoning a trial costs no points, so there every event counts. Completing such a trial would take long.
-        allows_polling = not self.may_abandon(trial)
         return LabSimulation(
             *arguments,
             latency=trial.latency,
             most_events=self.event_limit_factor * MAX_EVENTS,
-            allows_polling=allows_polling,
+            is_demanding=self.may_abandon(trial),
             limits_traffic=self.limits_traffic,
             **options,
         )
@@ -105,13 +104,17 @@ class SimulationStage(TrialStage):
         # The adversary may wait for a whole minute, during which even ordinary heartbeats can exceed them.
         is_long_script = trial.script is not None and self.abandons_scripts
         # Timed copies add traffic that no task's limit accounts for.
-        is_timed = any(step.verb == TIMED for step in trial.faults.steps)
+        is_timed = any(isinstance(step.action, TimedLink) for step in trial.faults.steps)
         return is_long_script or is_timed or self._is_large(trial)
 
     def abandons(self, trial: Trial, run: Run) -> bool:
         """Return whether a run has reached a limit in a way that leaves the verdict to the other trials."""
         is_required = trial.script is not None and not self.abandons_scripts
         return super().abandons(trial, run) or (isinstance(run.error, RunTooLongError) and not is_required)
+
+    def with_usual_limits(self, trial: Trial) -> TrialStage:
+        """Return a stage that does not abandon this trial early."""
+        return replace(self, abandons_early=False) if self._is_large(trial) else self
 
     def _is_large(self, trial: Trial) -> bool:
         return isinstance(self.trials, TrialGenerator) and trial.operations > LARGE_TRIAL_OPERATIONS
@@ -225,5 +228,5 @@ class SimulatedFailure(TrialFailure):
         )
 
     def _slow_run(self, nodes: Nodes, run: Run) -> Run:
-        # A flood is shown as it was found. The run of a stuck handler is short, and its state changes matter.
-        return run if isinstance(run.error, MessageStorm) else self.stage.run_watched(nodes, self.source)
+        # A flood or a huge state is shown as it was found. A stuck handler's run is short, and its changes matter.
+        return run if self.result.rule in TRAFFIC_RULES else self.stage.run_watched(nodes, self.source)

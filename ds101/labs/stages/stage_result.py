@@ -1,17 +1,14 @@
 """The result of one stage for one property."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
 from typing import ClassVar
 
 from ds101.checks.result import CheckResult
-from ds101.errors import MessageStorm
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.required_evidence import RequiredEvidence
 from ds101.labs.specification import Parts, Property, Stage
-from ds101.labs.stages.crash_results import HANDLER_RETURNS
+from ds101.labs.stages.crash_results import SLOW_FAILURES
 from ds101.trace import Trace
 from ds101.trials import Evidence, Run
 from ds101.verdict import Verdict
@@ -75,9 +72,8 @@ class Failure(ABC):
 
     @property
     def is_slow(self) -> bool:
-        """True after a stuck handler or a message storm, which would take seconds to reproduce."""
-        flooded = self.run is not None and isinstance(self.run.error, MessageStorm)
-        return flooded or self.result.rule == HANDLER_RETURNS
+        """True after a stuck handler, a message storm or too much data, which would take seconds to reproduce."""
+        return self.result.rule in SLOW_FAILURES
 
 
 @dataclass(slots=True)
@@ -88,7 +84,6 @@ class StageResult:
         held: The number of runs or searches in which the property was exercised and held.
         unexercised: The reason why the latest inconclusive run did not exercise the property.
         undecided: The reason why the stage could not reach any verdict.
-        too_long: What happened in the first trial that was abandoned because of steady timers or traffic.
         truncated: Whether the search stopped before it had explored every state.
         failure: The violation, if one was found.
         coverage: A description of how much was checked, such as "5 runs (random faults)".
@@ -104,7 +99,6 @@ class StageResult:
     held: int = 0
     unexercised: str = ""
     undecided: str = ""
-    too_long: str = ""
     truncated: bool = False
     failure: Failure | None = None
     coverage: str = ""

@@ -8,8 +8,6 @@
 {'Hello': 'ignore_Hello'}
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial

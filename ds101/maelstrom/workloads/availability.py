@@ -7,8 +7,6 @@
 '1 of 2 requests did not succeed: 1 with no reply.'
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace

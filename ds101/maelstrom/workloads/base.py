@@ -5,8 +5,6 @@ if it certainly had no effect, and "info" if its outcome is unknown. An operatio
 reply, because some errors are results: code 20 on a read says that the key does not exist.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Generator, Sequence
 from dataclasses import dataclass
@@ -23,7 +21,7 @@ from ds101.maelstrom.settings import Settings
 MAX_STALE_READS = 24
 
 # A client's requests. The generator is sent each reply, which may be an error, or None if there was no reply.
-Requests = Generator[Body, Body | None, None]
+Requests = Generator[Body, Body | None]
 
 
 @dataclass(frozen=True)

@@ -3,12 +3,10 @@
 Any write to a register may win, including one with an unknown outcome. A list must have every acknowledged element.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import combinations
+from itertools import batched, combinations
 from typing import Any, NamedTuple
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
@@ -19,9 +17,9 @@ from ds101.maelstrom.workloads.evidence import step
 from ds101.maelstrom.workloads.replies import shown
 from ds101.text import counted
 
-MAX_KEYS = 256  # that the final reads cover
+KEYS_PER_GROUP = 256
 KEYS_PER_READ = 8
-MAX_REPEATED_READS = 3 * MAX_STALE_READS  # requests per node
+MAX_REPEATED_READS = 3 * MAX_STALE_READS  # requests per node and group
 
 NAME = "replicas agree"
 STATEMENT = "After the network heals, the replicas agree on the writes that they acknowledged."
@@ -63,7 +61,7 @@ class Convergence:
         self._has_lists = False
         for operation in self._history:
             self._add_writes(operation)
-        self._keys = _sample(list(reversed(self._acknowledged)))
+        self._keys = list(reversed(self._acknowledged))
         self._reads: dict[str, defaultdict[int, list[Value]]] = {node: defaultdict(list) for node in nodes}
 
     def _add_writes(self, operation: Operation) -> None:
@@ -78,17 +76,30 @@ class Convergence:
     def final_requests(self, node: str) -> Requests:
         """Read each key once, and then repeat the keys on which the nodes do not agree yet."""
         self._reads[node].clear()  # The runner may repeat the final phase.
-        for start in range(0, len(self._keys), KEYS_PER_READ):
-            if not (yield from self._read(node, self._keys[start : start + KEYS_PER_READ])):
+        for keys in batched(self._keys, KEYS_PER_READ, strict=False):
+            if not (yield from self._read(node, keys)):
                 return
-        for _ in range(MAX_REPEATED_READS):
-            keys = [key for key in self._unsettled() if len(self._reads[node][key]) < MAX_STALE_READS]
-            # A key that a slower node has not read yet will probably be settled without more reads.
-            keys.sort(key=lambda key: not all(reads[key] for reads in self._reads.values()))
-            if not keys or not (yield from self._read(node, keys[:KEYS_PER_READ])):
-                return
+        for group in batched(self._keys, KEYS_PER_GROUP, strict=False):
+            if not (yield from self._repeat(node, group)):
+                return  # The keys that remain unsettled prevent a pass.
 
-    def _read(self, node: str, keys: list[int]) -> Generator[Body, Body | None, bool]:
+    def _repeat(self, node: str, group: Sequence[int]) -> Generator[Body, Body | None, bool]:
+        """Read the unsettled keys of a group again, and return whether the next group is worth reading."""
+
+        def all_have_read(key: int) -> bool:
+            return all(reads[key] for reads in self._reads.values())
+
+        for _ in range(MAX_REPEATED_READS):
+            keys = [key for key in self._unsettled(group) if len(self._reads[node][key]) < MAX_STALE_READS]
+            if not keys:
+                return True
+            # A key that a slower node has not read yet will probably be settled without more reads.
+            keys.sort(key=lambda key: not all_have_read(key))
+            if not (yield from self._read(node, keys[:KEYS_PER_READ])):
+                return False
+        return not all(map(all_have_read, group))
+
+    def _read(self, node: str, keys: Sequence[int]) -> Generator[Body, Body | None, bool]:
         """Read some keys, and return whether the node replied."""
         request = Body("txn", txn=[["r", key, None] for key in keys])
         reply = yield request
@@ -97,14 +108,14 @@ class Convergence:
 
     def _record(self, node: str, request: Body, reply: Body | None) -> bool:
         if reply is None or not self._is_usable(request, reply):
-            return False
+            return False  # Such a reply settles no key, so it cannot contribute to a pass.
         for _, key, read in reply["txn"]:
             self._reads[node][key].append(_value(read))
         return True
 
-    def _unsettled(self) -> list[int]:
+    def _unsettled(self, keys: Sequence[int]) -> list[int]:
         """Return the keys that have no complete value which every node has returned."""
-        return [key for key in self._keys if not set.intersection(*(self._complete(node, key) for node in self._nodes))]
+        return [key for key in keys if not set.intersection(*(self._complete(node, key) for node in self._nodes))]
 
     def _complete(self, node: str, key: int) -> set[Value]:
         """Return the values that a node returned and that account for the acknowledged writes."""
@@ -126,7 +137,7 @@ class Convergence:
         for operation in final:
             if self._record(operation.node, operation.request, operation.reply):
                 last_reads |= {(operation.node, key): operation for _, key, _ in operation.request["txn"]}
-        unsettled = self._unsettled()
+        unsettled = self._unsettled(self._keys)
         violations = [violation for key in unsettled for violation in self._violations(key, last_reads)]
         if not violations:
             return Finding(NAME, replace(self._result_without_violation(unsettled), sentence=STATEMENT), is_extra=True)
@@ -143,7 +154,7 @@ class Convergence:
             return inconclusive("No transaction with a write was acknowledged.")
         if unsettled:
             return inconclusive(f"Too few final reads succeeded to compare {counted(len(unsettled), 'key')}.")
-        return holds(f"final reads of {len(self._keys):,} of {counted(len(self._acknowledged), 'written key')}")
+        return holds(f"final reads of {counted(len(self._keys), 'written key')}")
 
     def _violations(self, key: int, last_reads: dict[tuple[str, int], Operation]) -> Iterator[Violation]:
         """Yield the violations on one key, using only the nodes that were read too often to be merely stale."""
@@ -180,12 +191,3 @@ class Convergence:
             for value in (read if isinstance(read, list) else [read])
             if (writer := self._writers[key].get(value))
         )
-
-
-def _sample(keys: list[int]) -> list[int]:
-    """Choose the first few keys, and spread the others evenly, because a fault at any time may have lost writes."""
-    if len(keys) <= MAX_KEYS:
-        return keys
-    first, others = keys[: MAX_KEYS // 8], keys[MAX_KEYS // 8 :]
-    count = MAX_KEYS - len(first)
-    return first + [others[index * len(others) // count] for index in range(count)]

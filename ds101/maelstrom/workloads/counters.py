@@ -1,7 +1,5 @@
 """The g-counter and pn-counter workloads. The counters are eventually consistent, so only final reads are checked."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence, Set
 from typing import ClassVar

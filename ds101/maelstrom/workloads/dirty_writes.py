@@ -5,8 +5,6 @@ higher timestamp win, or it may buffer writes and read only committed values. Bo
 however, so neither produces a cycle of such reads. Maelstrom's checker does not use these reads.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The echo workload, in which a node returns each request's payload."""
 
-from __future__ import annotations
-
 from itertools import count
 
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
@@ -29,6 +27,7 @@ def echoes(history: History, may_be_down: bool) -> CheckResult:
     if unanswered and not may_be_down:  # This is not broken, because a slow machine can cause timeouts too.
         headline = f"{len(unanswered):,} of {counted(len(history), 'request')} got an error or no reply."
         return inconclusive(headline, [step(unanswered[0])], unanswered[:1])
+    # A node that is down cannot reply, and only a reply can violate the property.
     return holds(f"{counted(len(answered), 'request')} echoed")
 
 

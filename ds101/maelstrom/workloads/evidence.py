@@ -1,7 +1,5 @@
 """Operations as the evidence of a finding."""
 
-from __future__ import annotations
-
 from ds101.checks.result import CheckResult
 from ds101.history import Operation
 from ds101.maelstrom.workloads.base import Finding

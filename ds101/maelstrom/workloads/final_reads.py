@@ -1,7 +1,5 @@
 """What the eventually consistent workloads share: after the faults have ended, every node is read once more."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import cycle, islice
 

@@ -3,8 +3,6 @@
 As in Maelstrom, keys are strings of digits, and the messages of each key are 1, 2, 3 and so on.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from itertools import count, islice
 

@@ -3,8 +3,6 @@
 The specification has no recency requirement, so a poll may return any number of messages, including none.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace

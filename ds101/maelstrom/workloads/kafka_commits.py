@@ -5,8 +5,6 @@ order the commits of different nodes in any way. A commit is therefore ruled out
 acknowledged it before it received another commit of that key, which it acknowledged too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Generator, Iterable, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Offsets are only ever compared and looked up, so their size and the gaps between them cost nothing.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from math import inf

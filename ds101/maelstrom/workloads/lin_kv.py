@@ -5,8 +5,6 @@ that error or "precondition failed" on a compare-and-set shows that the key did 
 count the same there, because a store may reasonably report a missing key as a failed precondition.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from itertools import count
 from math import ceil

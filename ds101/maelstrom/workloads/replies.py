@@ -8,8 +8,6 @@ A workload runs this check first. If the result is not broken, its other checks 
 'n0 sent a malformed reply to read: messages[1] must be an integer, but it is "2".'
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
@@ -32,7 +30,7 @@ def shown(value: Any) -> str:
     """Format a value or a `Body` as JSON, shortened to fit in a report."""
     try:
         text = json.dumps({"type": value.type, **value.fields} if isinstance(value, Body) else value)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return "a value that is too large to show"
     return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}..."
 

@@ -3,8 +3,6 @@
 A run can read many millions of elements, so the checks process each read with set operations instead of a loop.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from itertools import count

@@ -5,8 +5,6 @@ Under read uncommitted and read committed, it also lets a transaction miss its o
 pass here too, with a note, unless their reads prove that the writes of two transactions interleaved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar, NamedTuple

@@ -1,7 +1,6 @@
 """The unique-ids workload, in which the nodes generate IDs that must all be different."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from typing import Any
 
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive
@@ -19,7 +18,7 @@ from ds101.verdict import Verdict
     hint="Can two nodes, or two threads of one node, choose the same ID? "
     "If nodes crash, does a node write to its disk before it replies?"
 )
-def ids_are_unique(history: History) -> CheckResult:
+def ids_are_unique(history: History, nodes: Sequence[str]) -> CheckResult:
     """No ID is returned twice."""
     answered = [operation for operation in history if operation.outcome == "ok"]
     first_uses: dict[Any, Operation] = {}
@@ -41,6 +40,8 @@ def ids_are_unique(history: History) -> CheckResult:
         return broken(headline, [step(first), step(second)], [first, second])
     if len(answered) < 2:
         return inconclusive("The nodes returned fewer than two IDs, so there was nothing to compare.")
+    if len(nodes) > 1 and all(operation.node == answered[0].node for operation in answered):
+        return inconclusive(f"Only {answered[0].node} returned IDs, so those of different nodes were not compared.")
     return holds(counted(len(answered), "different ID"))
 
 
@@ -55,4 +56,4 @@ class UniqueIds(Workload):
         replies = check_replies(history, {"generate": {"id": ANYTHING}})
         if replies.result.verdict is Verdict.BROKEN:
             return [replies]
-        return [replies, finding("unique IDs", ids_are_unique(history))]
+        return [replies, finding("unique IDs", ids_are_unique(history, self.settings.nodes))]

@@ -14,6 +14,7 @@ const BUSY = "The kernel is busy with a cell. Your click will take effect when t
 const OFFLINE = "Disconnected from the Jupyter server. If it has ended, so have the processes.";
 const SILENT = "The kernel is not responding. It may be busy, or it may have stopped, together with the processes.";
 const DIRTY = "A cell above has been edited. To use its new code here, run that cell, and then this one.";
+const WAITING = "This cell will run again when the kernel is free, and will replace these processes and their code.";
 // The browser would hold the next cell still, and so move the panel whenever a message appears at its bottom.
 const NO_ANCHORING = ".jp-WindowedPanel-outer:has(.ds101-service[data-holds-still]) { overflow-anchor: none; }";
 
@@ -108,7 +109,8 @@ class Panel {
     if (this.isClosed) return;
     const isStale = !summary?.ended && now - this.heardAt > STALE_MS;
     if (isStale) this.view.showSilence(this.link.isOffline?.() ? "Disconnected" : "No contact");
-    this.view.set(".notice", [this.status(now, isStale), this.editWarning()].filter(Boolean).join("\n"));
+    const notices = this.isRerunWaiting() ? [WAITING] : [this.status(now, isStale), this.editWarning()];
+    this.view.set(".notice", notices.filter(Boolean).join("\n"));
     if (summary?.nodes && !summary.ended && !isStale) {
       this.view.draw(summary, summary.now + (now - this.advancedAt) / 1000);
       this.hasUnfolded = true;
@@ -124,6 +126,12 @@ class Panel {
     if (!this.polls && now - this.clickedAt > DELAY_MS) return BUSY;
     if (summary?.ended) return `${summary.ended} Press Start for new ones, with empty storage.`;
     return summary?.nodes ? summary.notice : "Starting the processes…";
+  }
+
+  // The workbench marks a cell that waits for a check, but keeps its output. A first run ends before any summary comes.
+  isRerunWaiting() {
+    const prompt = this.host.closest(".jp-CodeCell")?.querySelector(".jp-InputPrompt");
+    return this.summary && prompt?.textContent.includes("*") && !this.link.isOffline?.();
   }
 
   // The kernel learns of an edit only when it is run or saved, but JupyterLab marks the cell at once.

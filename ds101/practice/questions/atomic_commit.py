@@ -1,7 +1,5 @@
 """A question about the participants of a two-phase commit whose coordinator has crashed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import NamedTuple

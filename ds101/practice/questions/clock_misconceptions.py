@@ -1,7 +1,5 @@
 """The misconceptions about the space-time diagrams of clocks.py."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from operator import eq, le

@@ -1,7 +1,5 @@
 """Questions about a space-time diagram. The run is simulated, and its trace supplies the happens-before relation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import permutations, product

@@ -1,7 +1,5 @@
 """Questions about Paxos and Raft. The states come from playing the protocol's rules, so they can really occur."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import permutations

@@ -1,7 +1,5 @@
 """Questions about failures: the availability of a service, and what a client can conclude after a timeout."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fractions import Fraction
 from functools import partial

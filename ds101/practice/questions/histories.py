@@ -1,7 +1,5 @@
 """Questions about the history of a register. The library's consistency checks decide the answers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import permutations
 from typing import NamedTuple

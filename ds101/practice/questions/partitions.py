@@ -1,7 +1,5 @@
 """A question about the guarantees of the CAP theorem during a partition."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """One version of a protocol under the model checker: its schedules in words, and whether they break its property."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator
@@ -9,12 +7,12 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from ds101 import Message, Node, Timer, on
-from ds101.explorer.budgets import UNLIMITED
+from ds101.explorer.invariants.view import View
 from ds101.explorer.search_config import SearchConfig
-from ds101.explorer.space import StateFeatures
+from ds101.explorer.spaces.budgets import UNLIMITED
+from ds101.explorer.spaces.space import StateFeatures
+from ds101.explorer.spaces.steps import Step
 from ds101.explorer.stepper import Position, Rules, Stepper
-from ds101.explorer.steps import Step
-from ds101.explorer.view import View
 from ds101.practice.questions.protocols import Protocol
 from ds101.world.effects import TimerKey
 

@@ -3,8 +3,6 @@
 Every bug needs a duplicate message or a reboot to show. No protocol may be a lab's solution or a puzzle's level.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from itertools import product

@@ -1,7 +1,5 @@
 """Questions about the sizes of quorums."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ds101.practice.misconception import Misconception, Screen

@@ -1,7 +1,5 @@
 """A question about consistent hashing, solved by marking the arcs of its diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import pairwise

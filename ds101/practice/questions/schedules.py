@@ -1,7 +1,5 @@
 """A question that shows a buggy protocol and asks which of three schedules break it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Questions about isolation anomalies, which the library's isolation check classifies."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

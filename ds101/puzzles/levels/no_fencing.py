@@ -4,8 +4,8 @@ from itertools import groupby
 
 from ds101 import Message, Node, Timer, on
 from ds101.explorer import View
-from ds101.explorer.budgets import Budgets
-from ds101.explorer.predicates import PredicateFunction
+from ds101.explorer.invariants.predicates import PredicateFunction
+from ds101.explorer.spaces.budgets import Budgets
 from ds101.puzzles.level import Level
 
 

@@ -3,7 +3,7 @@
 from ds101 import Message, Node, Timer, on
 from ds101.checks import CheckResult, broken, holds
 from ds101.explorer import View
-from ds101.explorer.budgets import Budgets
+from ds101.explorer.spaces.budgets import Budgets
 from ds101.puzzles.level import Level
 from ds101.puzzles.variant import Variant
 

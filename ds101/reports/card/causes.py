@@ -1,11 +1,9 @@
 """Trace an event back through the run: to the last changes of the state that it read, and to what triggered it.
 
-The search goes back three levels, but a step's card keeps only the nearest cause. The picture of a graded failure adds
-up to three causes if they fit: stale messages first, and then the last writes of the state that the failing handler
-read. The picture for a liveness property also shows the run's last messages.
+The search goes back three levels, but a step's card keeps only the nearest cause. The picture adds up to three causes
+if they fit: stale messages first, and then the last writes of the state that the failing handler read. The picture for
+a liveness property also shows the run's last messages.
 """
-
-from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 

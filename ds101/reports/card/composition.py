@@ -1,7 +1,5 @@
 """Word the card and its footer. `Results` chooses the problem."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -36,7 +34,7 @@ POINTS_CAN_FALL = "Points can fall until all steps work."
 NOT_COUNTED = Footer("Points not counted", note="Run the cell again to count them.")
 
 
-def step_card(lab: Lab, climb: Climb) -> Card:
+def step_card(lab: Lab, climb: "Climb") -> Card:
     """Return the card for a ladder. Its next step, if it has one, is run again to record it."""
     title = climb.exercise or _task_title(lab, lab.task_number(climb.ladder.part))
     steps = _step_rows(climb)
@@ -292,7 +290,7 @@ def _status(result: CheckResult | None) -> Status:
     return Status.OPEN if result is None or result.to_do else STATUSES[result.verdict]
 
 
-def _step_rows(climb: Climb) -> tuple[StepRow, ...]:
+def _step_rows(climb: "Climb") -> tuple[StepRow, ...]:
     results = {index: result for index, result in enumerate(climb.results) if index not in climb.premature}
     current = None if climb.is_complete else climb.next_index
     steps = enumerate(climb.ladder.steps)
@@ -310,7 +308,7 @@ def _property_rows(report: ReportContent) -> tuple[PropertyRow, ...]:
     return tuple(rows)
 
 
-def _parts_that_ran(lab: Lab, climb: Climb) -> Parts:
+def _parts_that_ran(lab: Lab, climb: "Climb") -> Parts:
     """Leave out the other tasks of a file, whose lines cannot explain this task's failure."""
     if climb.exercise:
         return climb.parts
@@ -319,7 +317,7 @@ def _parts_that_ran(lab: Lab, climb: Climb) -> Parts:
     return {name: each for name, each in climb.parts.items() if lab.task_number(name) in tasks}
 
 
-def _prerequisite_note(lab: Lab, climb: Climb) -> str:
+def _prerequisite_note(lab: Lab, climb: "Climb") -> str:
     earlier = climb.prerequisite
     if earlier is None:
         return ""

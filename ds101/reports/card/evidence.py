@@ -1,7 +1,5 @@
 """The picture, the code, the state and the output of one failing run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace
@@ -36,10 +34,12 @@ from ds101.trace import Trace
 SENDER = "Where it was sent"  # The line that sends a wrong message is rarely the bug.
 SHOWN = "The card shows this event."
 STALLED = "A condition in this event keeps the node from acting during the stall."
+SOME = "Some of the messages between nodes:"
 WAITING_CODE = "Where it waits (the bug may be elsewhere)"  # Readers take "Your code" and a marked line for the bug.
 MAX_PRINTED = 40  # lines
 SHORT_EXCHANGE = 10  # lines
 MAX_SIMILAR = 6  # The number of consecutive lines that may differ only in their numbers.
+ARROW = re.compile(r"[^:]* → [^:]*: (?P<type>\w+)\(")  # A message in the words of a sketch.
 WAITING = re.compile(r"The nodes run for |.*\b(rounds|periods) pass\b")
 
 
@@ -50,7 +50,9 @@ def step_evidence(climb: Climb) -> Evidence:
         evidence = _of_step(climb, result)
     except Exception as error:  # A solution can have any design, and only an explanation depends on this.
         evidence = _after_error(result, error)
-    return replace(evidence, run=shortened(result.steps) or evidence.run)
+    unlisted = _unlisted_types(result) if result.steps else ()
+    rows = [row for row in evidence.run if (arrow := ARROW.match(row)) and arrow["type"] in unlisted]
+    return replace(evidence, run=shortened(result.steps) or evidence.run, messages=(SOME, *rows) if rows else ())
 
 
 def graded_evidence(
@@ -131,9 +133,15 @@ def _of_step(climb: Climb, result: CheckResult) -> Evidence:
     if not recording.steps:
         evidence = _unrecorded(result, parts, recording.trace)
         return replace(evidence, note=note, debugger=Debugger(recording, headline=result.headline))
-    focus = focus_of(recording, result)
+    focus = focus_of(recording, result, (), _unlisted_types(result))
     leads = _stops_of(focus) if focus else []
     return _recorded(result, Debugger(recording, leads, headline=result.headline), focus, parts, is_step=True)
+
+
+def _unlisted_types(result: CheckResult) -> set[str]:
+    """Return the types of the messages between nodes that a step's lines omit, such as a solution's own."""
+    sends = (event for event in result.trace or () if event.kind == "send" and "." not in event.src + event.dst)
+    return {send.type for send in sends}.difference(re.findall(r"(\w+)\(", " ".join(result.steps)))
 
 
 def _of_stall(result: CheckResult, stall: StallReport, replaced: Evidence) -> Evidence:
@@ -199,10 +207,8 @@ def _recorded(
 ) -> Evidence:
     recording = debugger.recording
     printed = [(step.event.node, line) for step in recording.steps for line in step.output.splitlines()]
-    # A step's run is so short that its picture needs no causes.
-    causes = list(last_writers(recording, focus.step)) if focus and not is_step else []
-    ancestors = focus.causes if focus and not is_step else ()
-    evidence = _pictured(result, recording.trace, focus, causes, ancestors, with_end=with_end)
+    causes = list(last_writers(recording, focus.step)) if focus else []  # A step's card keeps only the nearest.
+    evidence = _pictured(result, recording.trace, focus, causes[:1] if is_step else causes, with_end=with_end)
     evidence = _with_output(replace(evidence, debugger=debugger), printed)
     if focus is None or faulty_line(result) not in (None, focus.place.line):
         return replace(evidence, code=static_code(result, parts))
@@ -269,7 +275,6 @@ def _pictured(
     trace: Trace | None,
     focus: Focus | None,
     causes: Sequence[Step] = (),
-    ancestors: Sequence[Step] = (),
     *,
     works: bool = False,
     with_end: bool = False,
@@ -285,7 +290,7 @@ def _pictured(
             wrong=wrong,
             about=about,
             causes=[step.event.id for step in causes if step.trigger],
-            ancestors=[step.event.id for step in ancestors],
+            ancestors=[step.event.id for step in focus.causes] if focus else (),
             evidence=result.evidence,
             headline=result.headline,
             works=works,

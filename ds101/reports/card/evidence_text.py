@@ -1,7 +1,5 @@
 """The evidence of a card as rows of a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from textwrap import wrap
 
@@ -21,6 +19,7 @@ MAX_VALUE_LENGTH = 125  # About two lines. The debugger has the whole state.
 def evidence_lines(evidence: Evidence) -> Iterator[str]:
     """Yield all rows of the evidence."""
     yield from labeled("Run", evidence.run)
+    yield from labeled("Messages", evidence.messages)
     yield from labeled("Stall", evidence.stall)
     if code := evidence.code:
         yield from labeled("Code", [location(code) + (code.event and f" ({code.event})")])

@@ -3,11 +3,10 @@
 The choice depends only on data: an error, or the events that the failure names. It never reads the failure's message.
 """
 
-from __future__ import annotations
-
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
+from ds101.checks.related_events import last_event
 from ds101.checks.result import CheckResult
 from ds101.checks.wrong_reply import events_about
 from ds101.debugger import Lead, Recording, Step
@@ -29,6 +28,7 @@ from ds101.reports.card.places import (
     last_write,
     origins_of,
 )
+from ds101.text import duration
 
 KEPT_VALUE = "tried to keep the value"
 MAX_NAMED = 4  # The number of named events that are traced back.
@@ -62,16 +62,17 @@ class Focus(NamedTuple):
         return (*self.origins, self.place)
 
 
-def focus_of(recording: Recording, result: CheckResult, leads: Sequence[Lead] = ()) -> Focus | None:
-    """Choose the event for a failure, or return None if no handler of the student's ran."""
+def focus_of(
+    recording: Recording, result: CheckResult, leads: Sequence[Lead] = (), unlisted: Collection[str] = ()
+) -> Focus | None:
+    """Choose the event for a failure, if a handler of the student's ran. A step's run omits the `unlisted` types."""
     focus = named_focus(recording, result) or _guessed_focus(_own_steps(recording), leads)
     if focus is None or faulty_line(result):
         return focus
     events = events_about(recording.trace, result.about, result.evidence)[:MAX_NAMED]
-    named = [other.place for event in events if (other := _at_event(recording, event))]
+    named = [_related(recording, event, at.place, unlisted) for event in events if (at := _at_event(recording, event))]
     causes = causes_of(recording, [focus.step, *(place.step for place in named)])
-    # The other named events may be correct, so their lines are listed without a fact.
-    related = [place._replace(fact="") for place in named if place.step.lines != focus.step.lines]
+    related = [place for place in named if place.step.lines != focus.step.lines]
     return focus._replace(origins=(*related, *focus.origins), causes=tuple(causes))
 
 
@@ -183,6 +184,16 @@ def _at_event(recording: Recording, event: Event) -> Focus | None:
         if send.id == event.id and line:
             return Focus(Place(step, line, f"sent the `{send.type}`"), wrong=wrong)
     return Focus(Place(step, key_line(step)), wrong=wrong)
+
+
+def _related(recording: Recording, event: Event, place: Place, unlisted: Collection[str]) -> Place:
+    """Drop the fact of a named event, which may be correct, unless it is a send or a wait that a step's run omits."""
+    setters = [line for line in place.step.lines if f"set_timer({event.type}(" in text_at(line)]
+    if unlisted and event.kind == "set" and len(setters) == 1:
+        fire = last_event(recording.trace.events, kind="fire", cause=event.id)
+        outcome = f"fired {duration(fire.at - event.at)} later" if fire else "did not fire"
+        return Place(place.step, setters[0], f"set the timer `{event.type}`, which {outcome}")
+    return place if event.kind == "send" and event.type in unlisted else place._replace(fact="")
 
 
 def _at_end_of_request(recording: Recording, request: Event) -> Focus | None:

@@ -1,7 +1,5 @@
 """The HTML of a card, for a notebook, the website or a feedback page. All text is escaped."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from html import escape
@@ -69,7 +67,7 @@ def _card(card: Card, fold: str = "", *, reveal: bool = False) -> str:
     return _frame(_tone(card.status), _head(card) + main + fold, reveal=reveal)
 
 
-def _debugger(debugger: Debugger) -> tuple[str, str]:
+def _debugger(debugger: "Debugger") -> tuple[str, str]:
     """Return the debugger's fold and, separately, its script, which VS Code would not run inside a closed fold."""
     from ds101.reports.card.marks import cell_outlines  # A check that passes never loads the debugger.
 
@@ -143,13 +141,13 @@ def _panes(card: Card) -> str:
 
 def _run(card: Card) -> str:
     evidence = card.evidence
-    words = "".join(div("row", escape(line)) for line in evidence.run)
+    words = "".join(div("row", escape(line)) for line in (*evidence.run, *evidence.messages))
     leads = "".join(div("quiet", with_code(lead)) for lead in evidence.other_leads)
     guesses = _fold("leads", "Guesses at other places to look", leads)
     # In a step without nodes, the words list calls that the picture lacks.
     has_own_words = any(step.is_current for step in card.steps) and not (evidence.debugger or evidence.state)
     if evidence.svg and words and not has_own_words:
-        picture = div("picture", evidence.svg, role="img", aria_label=" ".join(evidence.run))
+        picture = div("picture", evidence.svg, role="img", aria_label=" ".join((*evidence.run, *evidence.messages)))
         return picture + div("folds", _fold("words", "This run in words", words), guesses)
     picture = div("picture", evidence.svg, aria_hidden="true" if words else "")
     run = div("block run", _caption("This run"), words) if words else ""

@@ -1,7 +1,5 @@
 """The marks for the student's editor, which cover whole functions and not only the card's excerpt."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterable
@@ -28,14 +26,14 @@ def handler_mark(line: Line, fact: str = "") -> tuple[Mark, ...]:
     return marks_at([Line(line.file, definition.lineno)], "handler", fact or f"defines `{definition.name}`")
 
 
-def lines_of(function: Function) -> list[Line]:
+def lines_of(function: "Function") -> list[Line]:
     """Return a function's lines of code, beginning with its `def`. A lambda has no lines of its own."""
     first = Line(function.file, function.first)
     definition = _definition_at(first)
     return function_at(first) if definition and definition.lineno >= function.first else []
 
 
-def cell_outlines(recording: Recording) -> list[dict[str, Any]]:
+def cell_outlines(recording: "Recording") -> list[dict[str, Any]]:
     """Return the data from which web/lines.js marks any event. The marks of all events would be much larger."""
     outlines: dict[str, dict[str, Any]] = {
         file: {"label": source.label, "text": _cell_text(file), "functions": {}}

@@ -1,7 +1,5 @@
 """The elements that a card's HTML consists of, and its style sheet and script."""
 
-from __future__ import annotations
-
 import keyword
 import re
 from html import escape

@@ -1,7 +1,5 @@
 """The data about a card that an editor reads from the metadata of its output."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ds101.reports.card.model import Card, Status

@@ -1,7 +1,5 @@
 """The content of a card, without its layout. All strings are plain text, in which backticks mark code in sentences."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import TYPE_CHECKING, Literal, NamedTuple
@@ -63,6 +61,7 @@ class Evidence:
 
     Attributes:
         run: The run in words, for a terminal or a screen reader, and in place of a missing picture.
+        messages: The messages between nodes that a step's picture shows, but that its `run` leaves out.
         svg: The picture.
         stall: The facts about a run that makes no progress, beginning with the period that they describe.
         code: The code to look at.
@@ -85,7 +84,8 @@ class Evidence:
     other_leads: tuple[str, ...] = ()
     note: str = ""
     stall: tuple[str, ...] = ()
-    debugger: Debugger | None = field(default=None, compare=False)
+    messages: tuple[str, ...] = ()
+    debugger: "Debugger | None" = field(default=None, compare=False)
 
 
 class StepRow(NamedTuple):

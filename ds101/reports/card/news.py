@@ -1,7 +1,5 @@
 """Lead a card with what the latest edit has achieved or broken."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -15,7 +13,7 @@ if TYPE_CHECKING:
     from ds101.reports.step_history import Progress
 
 
-def with_progress(card: Card, climb: Climb, progress: Progress | None) -> Card:
+def with_progress(card: Card, climb: "Climb", progress: "Progress | None") -> Card:
     """Add the news to a step's card. A step that has just been reached is work to do until the next edit."""
     if progress is None or climb.is_complete:
         return card
@@ -47,12 +45,12 @@ def _working(first: int, last: int) -> str:
     return f"Steps {first} {'and' if last == first + 1 else 'to'} {last} work"
 
 
-def _is_work_to_do(climb: Climb, progress: Progress) -> bool:
+def _is_work_to_do(climb: "Climb", progress: "Progress") -> bool:
     result, *later = climb.results[climb.next_index :]
     if result.to_do:
         return True
-    # An exception or a slip is a bug in the code that exists, whichever step finds it.
-    is_error = result.brief or result.rule or isinstance(result.evidence, Crash | Malformed)
+    # An exception, a slip or a failure with its own hint is a bug in the code that exists, whichever step finds it.
+    is_error = result.brief or result.rule or result.hint or isinstance(result.evidence, Crash | Malformed)
     if is_error or result.verdict is not Verdict.BROKEN:
         return False
     # Without an earlier check, only the later steps show whether the student has already worked past this one.

@@ -1,7 +1,5 @@
 """The state of the node whose event a card shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ds101.debugger import Recording, Step

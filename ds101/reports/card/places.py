@@ -1,7 +1,5 @@
 """The places in the code that explain an event: the writes of the state that it used, and the crashes before it."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Mapping, Sequence

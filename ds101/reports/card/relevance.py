@@ -1,7 +1,5 @@
 """Choose the lines of an excerpt: the event's whole handler, and as many whole functions that led to it as fit."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence

@@ -1,7 +1,5 @@
 """The code that a card shows if no event was recorded: an error, a stub, or the functions that the failure is about."""
 
-from __future__ import annotations
-
 import linecache
 import re
 from collections import Counter
@@ -14,7 +12,7 @@ from ds101.debugger.source_lines import class_at, function_at, text_at, window
 from ds101.debugger.writes import assigned_at
 from ds101.introspection.source_location import cell_of
 from ds101.labs.specification import Parts
-from ds101.labs.stages.crash_results import MESSAGE_LIMIT, NO_FLOOD
+from ds101.labs.stages.crash_results import BOUNDED_DATA, MESSAGE_LIMIT, NO_FLOOD
 from ds101.reports.card.focus import KEPT_VALUE, fault_of, faulty_line
 from ds101.reports.card.marks import handler_mark, marks_at
 from ds101.reports.card.model import Excerpt, MarkKind
@@ -38,7 +36,7 @@ def static_code(result: CheckResult, parts: Parts) -> Excerpt | None:
     if result.trace is None:
         return _called_functions(result, parts) if parts else None
     functions = definitions(parts).values()
-    if result.rule == NO_FLOOD and (code := _excerpt(_busiest(result.trace, functions, ("deliver", "fire")))):
+    if result.rule in (NO_FLOOD, BOUNDED_DATA) and (code := _excerpt(_busiest(result.trace, functions))):
         return replace(code, reason="This handler ran most often.")
     if result.rule == MESSAGE_LIMIT and (code := _excerpt(_busiest(result.trace, functions, ("fire",)))):
         return replace(code, reason="This timer fired most often.")
@@ -106,7 +104,7 @@ def _called_functions(result: CheckResult, parts: Parts) -> Excerpt | None:
     return code and replace(code, marks=handler_mark(lines[0]))
 
 
-def _busiest(trace: Trace, functions: Collection[Line], kinds: Collection[str]) -> list[Line]:
+def _busiest(trace: Trace, functions: Collection[Line], kinds: Collection[str] = ("deliver", "fire")) -> list[Line]:
     """Return the student's handler that ran most often for these kinds of event."""
     triggers = Counter(event.type for event in trace if event.kind in kinds)
     decorators = {line: re.findall(r"\w+", text_at(Line(line.file, line.number - 1))) for line in functions}

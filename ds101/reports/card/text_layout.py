@@ -1,7 +1,5 @@
 """The card and the points in a terminal. Only a link, or a call that the student may paste, can exceed 80 columns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import chain

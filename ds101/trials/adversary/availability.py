@@ -1,13 +1,11 @@
 """The check that a store replies whenever a majority of its nodes is connected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.text import counted, join_names
-from ds101.trials.fault_timeline import Stall
+from ds101.trials.faults.fault_timeline import Stall
 from ds101.trials.run import Audit, Run
 from ds101.units import Seconds
 

@@ -1,7 +1,5 @@
 """The base class of the directors, each of which chooses the faults and requests of one trial while it runs."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from random import Random
@@ -10,8 +8,8 @@ from ds101.simulation.envelope import Envelope
 from ds101.trials.adversary.clients import Clients
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.service import Service
-from ds101.trials.script import Restart
-from ds101.trials.script_player import ScriptPlayer
+from ds101.trials.scripts.script import Restart
+from ds101.trials.scripts.script_player import ScriptPlayer
 
 MAX_STALLS = 3  # Waiting for the deadline is slow, so later trials test only the safety of a store that keeps stalling.
 

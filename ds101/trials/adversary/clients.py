@@ -1,13 +1,11 @@
 """The requests that the adversary's clients choose."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 
 from ds101.trials.adversary.service import Service
-from ds101.trials.script import Send
-from ds101.trials.script_player import Request, ScriptPlayer
+from ds101.trials.scripts.script import Send
+from ds101.trials.scripts.script_player import Request, ScriptPlayer
 
 KEY_COUNTS = (1, 3, 100, 100)  # With many keys, no later write hides the loss of an earlier one.
 RETRY_CHANCES = (0.0, 0.2, 0.4)

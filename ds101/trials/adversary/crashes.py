@@ -4,8 +4,6 @@ A crash at a random moment nearly always follows the most common write, which is
 trial aims at a few crash sites, and all sites take turns, however rarely the nodes pass them.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from ds101.simulation.crash_probe import CrashSite

@@ -1,7 +1,5 @@
 """`Adversary`, the source of trials whose faults and requests react to the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
@@ -13,8 +11,8 @@ from ds101.trials.adversary.director import Director
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.service import Service, check_service
 from ds101.trials.arguments import check_count, check_function, check_random, tolerable
-from ds101.trials.script import Script
-from ds101.trials.script_player import ScriptPlayer
+from ds101.trials.scripts.script import Script
+from ds101.trials.scripts.script_player import ScriptPlayer
 from ds101.trials.trial import Trial
 
 SERVICE_REMEDY = "Pass a function from a random generator to a Service, as in lambda random: Service(...)."

@@ -1,7 +1,5 @@
 """What the adversary learns about the nodes from one trial to the next."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import dataclass, field

@@ -7,15 +7,13 @@ A slow store is not at a disadvantage. Each client has a single request and stop
 and the deadline begins again whenever a client has been served.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from random import Random
 
 from ds101.trials.adversary.base_director import MAX_STALLS, BaseDirector, Group
 from ds101.trials.adversary.service import Service
-from ds101.trials.script import AwaitReplies, Connect, Insist, RetryTogether, Wait
-from ds101.trials.script_player import Request
+from ds101.trials.scripts.script import AwaitReplies, Connect, Insist, RetryTogether, Wait
+from ds101.trials.scripts.script_player import Request
 from ds101.units import Seconds
 
 TIMEOUT = 3.25  # In round trips. A client waits this long for each node, which is enough for most requests.

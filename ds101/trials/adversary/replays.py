@@ -1,13 +1,11 @@
 """The choice of the old messages that a node receives again."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from random import Random
 
-from ds101.trials.script import Redeliver
-from ds101.trials.script_player import ScriptPlayer
+from ds101.trials.scripts.script import Redeliver
+from ds101.trials.scripts.script_player import ScriptPlayer
 
 RECENT_COUNTS = (3, 6, 100)  # The messages are drawn from among this many of the latest ones.
 COPY_COUNTS = (1, 3, 8)

@@ -4,13 +4,11 @@ A node may remember a request that it could not complete, and ignore the retries
 again, so the audit usually goes to an earlier leader.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.trials.adversary.base_director import Group
 from ds101.trials.adversary.director import Director
-from ds101.trials.script import Connect
+from ds101.trials.scripts.script import Connect
 
 
 class RetryDirector(Director):

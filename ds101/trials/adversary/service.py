@@ -1,7 +1,5 @@
 """`Service`, the description of a replicated store from which the adversary generates trials."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any

@@ -4,8 +4,6 @@ The chances differ from trial to trial, and many are zero, because one tactic of
 example, a leader that serves requests overwrites the evidence of a bug in its election.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from random import Random
 

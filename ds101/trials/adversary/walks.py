@@ -7,8 +7,6 @@ long. A walk promises no progress, so only safety properties apply to it.
 A timer never fires early, so leases remain safe. It fires late only if the system permits pauses.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
@@ -20,11 +18,11 @@ from ds101.history import Call
 from ds101.model.messages import Message
 from ds101.simulation.crash_probe import CrashSite
 from ds101.simulation.envelope import Envelope
-from ds101.trials import script as steps
 from ds101.trials.fault_actions import FaultKindName
-from ds101.trials.planning import calls_of
-from ds101.trials.script import Script
-from ds101.trials.script_player import WALK_TICK, ScriptPlayer
+from ds101.trials.generation.planning import calls_of
+from ds101.trials.scripts import script as steps
+from ds101.trials.scripts.script import Script
+from ds101.trials.scripts.script_player import WALK_TICK, ScriptPlayer
 from ds101.trials.system import System, Turn
 from ds101.trials.trial import Trial
 from ds101.trials.workload import RetriedCall

@@ -1,7 +1,5 @@
 """The conditions in the user's source code, and what their branches would do."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Iterable, Iterator, Sequence

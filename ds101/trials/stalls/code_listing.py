@@ -1,7 +1,5 @@
 """Choose the conditions and the functions that the explanation of a stall shows."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import defaultdict

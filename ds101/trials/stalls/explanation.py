@@ -1,7 +1,5 @@
 """Combine the facts about a stall into an explanation of limited length."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The final attributes and storage of the nodes, side by side."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from ds101.text import plain, truncate

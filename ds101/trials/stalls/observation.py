@@ -1,7 +1,5 @@
 """Repeat a stalled run, and observe the conditions that its nodes test, the lines that write, and the final state."""
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Callable
@@ -83,6 +81,7 @@ class _PeriodEndedError(Exception):
 def observe(period: Period, repeat: Callable[[], object]) -> Observation | None:
     """Repeat a run until the end of the period. Return None if it did not reach that with the same steps."""
     observer = _Observer(period)
+    # The verdict is already known, so an error costs only the explanation.
     with suppress(Ds101Error, _PeriodEndedError), observing_steps(observer.observe), capturing():
         repeat()
     return observer.observation if observer.is_complete else None

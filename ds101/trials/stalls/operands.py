@@ -4,8 +4,6 @@ Evaluating the expression could change the run, because any call, property or su
 variables, plain attributes and the items of built-in collections are read. The tracer sees the results of the calls.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import deque
 from collections.abc import Iterator

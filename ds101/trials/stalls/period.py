@@ -1,7 +1,5 @@
 """The part of a stalled run that is examined."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -13,7 +11,7 @@ from ds101.event import TRIGGERS, Event
 from ds101.event_pairs import FAULT_EVENTS, NODE_EVENTS, fault_intervals
 from ds101.text import join_names
 from ds101.trace import Trace
-from ds101.trials.fault_timeline import Span, Stall
+from ds101.trials.faults.fault_timeline import Span, Stall
 from ds101.units import Seconds
 
 MAX_NAMES = 4

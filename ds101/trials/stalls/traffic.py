@@ -1,7 +1,5 @@
 """The facts about a stall that its trace shows: what repeats, what was lost, and which timers never fire."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -3,13 +3,10 @@
 A node can have any design, and only an explanation depends on these functions, so they never raise an exception.
 """
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import wraps
-from typing import ParamSpec
 from weakref import WeakKeyDictionary
 
 from ds101.errors import Crash
@@ -24,16 +21,17 @@ from ds101.world.mistakes.inspection import findings_in
 from ds101.world.mistakes.source import Source, is_students
 from ds101.world.mistakes.symptoms import explains_crash, explains_run, steps_reaching
 
-P = ParamSpec("P")
+MIN_SLEEP_FRACTION = 0.5  # A sleep explains a timeout only if it takes at least this fraction of it.
+
 Suspects = list[tuple[Finding, set[str]]]  # Each finding, with the nodes whose code has it.
 # The cache is per world and not per class, because rerunning a helper's cell changes the findings about a class.
 _suspects_by_engine: WeakKeyDictionary[Engine, Suspects] = WeakKeyDictionary()
 
 
-def _never_raising(function: Callable[P, str]) -> Callable[P, str]:
+def _never_raising[**P](function: Callable[P, str]) -> Callable[P, str]:
     @wraps(function)
     def guarded(*arguments: P.args, **options: P.kwargs) -> str:
-        with suppress(Exception):
+        with suppress(Exception):  # Advice only accompanies a failure, which is reported in any case.
             return function(*arguments, **options)
         return ""
 
@@ -44,8 +42,10 @@ def _never_raising(function: Callable[P, str]) -> Callable[P, str]:
 def cause_of_rejection(node_class: type[Node], event: type) -> str:
     """Explain why a class has no handler for a type, if the student has tried to write one."""
     for finding in findings_in(Source(node_class, {event.__name__: event})):
+        is_about_handling = finding.event == event.__name__ and finding.symptom is not Symptom.UNSENT
+        # A finding points at the class if no method looks like an attempt at the handler.
         is_plainly_missing = finding.symptom is Symptom.REJECTED and finding.location == definition_of(node_class)
-        if finding.event == event.__name__ and finding.symptom is not Symptom.UNSENT and not is_plainly_missing:
+        if is_about_handling and not is_plainly_missing:
             return finding.text()
     return ""
 
@@ -55,7 +55,9 @@ def cause_of_crash(engine: Engine, crash: Crash) -> str:
     """Explain a rejected message or timer, or an attribute that is missing or hides a method."""
     if crash.subject in engine.types:
         return cause_of_rejection(engine.node_class(crash.node), engine.types[crash.subject])
-    if crash.exception != AttributeError.__name__ and not crash.message.endswith("object is not callable"):
+    may_lack_attribute = crash.exception == AttributeError.__name__
+    may_hide_method = crash.message.endswith("object is not callable")
+    if not (may_lack_attribute or may_hide_method):
         return ""
     return _first(each for each, nodes in _suspects_in(engine) if crash.node in nodes and explains_crash(each, crash))
 
@@ -63,8 +65,12 @@ def cause_of_crash(engine: Engine, crash: Crash) -> str:
 @_never_raising
 def cause_of_blocking(engine: Engine, node: str, request: str, timeout: Seconds) -> str:
     """Name a sleep in the handler of a request that is long enough to explain a timeout in wall-clock time."""
-    blocking = (each for each, nodes in _suspects_in(engine) if node in nodes and each.symptom is Symptom.BLOCKED)
-    return _first(each for each in blocking if request in each.triggers and not 0 < each.seconds < timeout / 2)
+    for finding, nodes in _suspects_in(engine):
+        is_reached = node in nodes and finding.symptom is Symptom.BLOCKED and request in finding.triggers
+        is_too_short = 0 < finding.seconds < timeout * MIN_SLEEP_FRACTION  # A length of 0 is unknown.
+        if is_reached and not is_too_short:
+            return finding.text()
+    return ""
 
 
 @_never_raising
@@ -88,7 +94,7 @@ def cause_of_silence(engine: Engine, invoked: str, ended: Seconds, had_faults: b
     arrived = {event.cause for event in events if event.kind == "deliver"}
     attempt = next((attempt for attempt in reversed(attempts) if attempt.id in arrived), None)
     if attempt is None:
-        return ""
+        return ""  # No handler has seen the request, so none is to blame.
     effects = _effects_of(attempt, events)
     faults = [event for event in events if _is_fault(event) and event.at >= attempt.at]
     stopped = {event.node for event in faults if event.kind != "drop"}
@@ -99,7 +105,9 @@ def cause_of_silence(engine: Engine, invoked: str, ended: Seconds, had_faults: b
     is_disturbed = any(fault.src not in addresses for fault in faults)  # Losing a later attempt changes nothing.
     if had_faults or is_disturbed or _is_unfinished(effects):
         return ""
-    return _cause_in(events, sorted(suspects, key=lambda suspect: not any(steps_reaching(suspect[0], effects))))
+    # An earlier handler, such as `start`, may be to blame too, but the lines that this call can reach come first.
+    reachable_first = sorted(suspects, key=lambda suspect: not any(steps_reaching(suspect[0], effects)))
+    return _cause_in(events, reachable_first)
 
 
 @_never_raising
@@ -129,7 +137,7 @@ def mistakes_in(node_class: type[Node]) -> str:
 
 def mistake_behind(node_class: type[Node], events: Sequence[Event], crash: Crash | None) -> Finding | None:
     """Return the first of the mistakes that `mistakes_in` describes whose symptom a failed run shows."""
-    with suppress(Exception):
+    with suppress(Exception):  # The failure is reported in any case.
         for finding in _evident_findings(node_class):
             if explains_crash(finding, crash) if crash else explains_run(finding, events):
                 return finding
@@ -137,12 +145,13 @@ def mistake_behind(node_class: type[Node], events: Sequence[Event], crash: Crash
 
 
 def _evident_findings(node_class: type[Node]) -> list[Finding]:
-    source = Source(node_class, {})
+    source = Source(node_class, {})  # This only finds the module, whose types the node may have to handle.
     namespace = source.functions[0].value.__globals__ if source.functions else {}
     findings = [each for each in findings_in(Source(node_class, namespace)) if each.symptom not in SILENT]
     by_line: dict[object, Finding] = {}
     for finding in findings:  # Several types can fit a method without `@on`. Its line may name the right one.
-        if by_line.setdefault(finding.location, finding).symptom is Symptom.SWALLOWED and _names_its_type(finding):
+        chosen = by_line.setdefault(finding.location, finding)
+        if chosen.symptom is Symptom.SWALLOWED and _names_its_type(finding):
             by_line[finding.location] = finding
     return list(by_line.values())
 
@@ -158,13 +167,13 @@ def _suspects_in(engine: Engine) -> Suspects:
 
 
 def _suspects(classes: Mapping[str, type[Node]]) -> Suspects:
-    return [
-        (finding, {node for node in classes if classes[node] is cls})
-        for cls in dict.fromkeys(classes.values())
-        if any(map(is_students, cls.__mro__))
-        for finding in findings_in(Source(cls, {}))
-        if finding.symptom not in (Symptom.NONE, *SILENT)
-    ]
+    suspects: Suspects = []
+    for cls in dict.fromkeys(classes.values()):
+        if any(map(is_students, cls.__mro__)):
+            nodes = {node for node in classes if classes[node] is cls}
+            findings = findings_in(Source(cls, {}))
+            suspects += [(finding, nodes) for finding in findings if finding.symptom not in (Symptom.NONE, *SILENT)]
+    return suspects
 
 
 def _cause_in(events: Sequence[Event], suspects: Suspects) -> str:
@@ -196,10 +205,10 @@ def _is_unfinished(effects: Sequence[Event]) -> bool:
     What a timer caused does not count, because a periodic one always has something in flight.
     """
     finished = {event.cause for event in effects if event.kind in ("deliver", "fire")}
-    periodic = {event.id for event in effects if event.kind == "fire"}
+    from_timers = {event.id for event in effects if event.kind == "fire"}
     for event in effects:
-        if event.cause in periodic:
-            periodic.add(event.id)
+        if event.cause in from_timers:
+            from_timers.add(event.id)
         elif event.kind in ("send", "set") and event.id not in finished:
             return True
     return False

@@ -1,7 +1,5 @@
 """A mistake that was found in a solution's code. It is plain data, so that a sandbox can send it to the judge."""
 
-from __future__ import annotations
-
 from enum import StrEnum, auto
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find handlers and overrides that are missing, hidden, misspelled or wrongly indented."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterator
 from dataclasses import fields
@@ -18,9 +16,8 @@ from ds101.world.effects import advice_on_unhandled
 from ds101.world.mistakes.finding import Finding, Symptom
 from ds101.world.mistakes.source import Function, Source, is_students
 
-SIMILAR = (
-    0.75  # The similarity from which one name counts as a misspelling of another. Swapping two of four gives this.
-)
+SIMILAR = 0.75  # From this similarity on, a name counts as a misspelling. Swapping two of four letters gives it.
+TIMER_ARITY, MESSAGE_ARITY = 2, 3  # A handler takes (self, timer) or (self, message, sender).
 EVENT_PARAMETERS = ("", "message", "msg", "m", "request", "req", "reply", "timer", "timeout", "event")
 START_SYNONYMS = ("init", "setup", "initialize", "begin", "run")
 
@@ -33,7 +30,7 @@ def misplaced_methods(source: Source) -> Iterator[Finding]:
         names = _free_names(module)
         for function, where in _functions_around(module, line):
             is_method = [argument.arg for argument in function.args.args[:1]] == ["self"]
-            if is_method and function.name not in names:
+            if is_method and function.name not in names:  # One that is used by its bare name is meant as a function.
                 is_needed = function.decorator_list or function.name in source.used_names or hasattr(cls, function.name)
                 verb = "Unindent" if function.col_offset else "Indent"
                 yield Finding(
@@ -94,16 +91,7 @@ def misspelled_overrides(source: Source) -> Iterator[Finding]:
     """Find methods that nothing calls, and whose names resemble that of an inherited method."""
     for method in _unused_methods(source):
         assert method.owner is not None
-        inherited = [
-            name
-            for base in method.owner.__mro__[1:]
-            for name, member in vars(base).items()
-            if isinstance(member, FunctionType)
-            and member.__code__.co_argcount == method.value.__code__.co_argcount
-            and name not in RESERVED_NAMES
-            and name not in vars(method.owner)
-            and not name.startswith("_")
-        ]
+        inherited = _overridable(method.owner, method.value.__code__.co_argcount)
         scores = {name: _similarity(method.name, name) for name in inherited}
         meant = max(scores, key=scores.__getitem__, default="")
         # An unused `stats` that computes a value is no misspelling of `start`.
@@ -114,6 +102,15 @@ def misspelled_overrides(source: Source) -> Iterator[Finding]:
                 method.at(method.tree),
                 f"Rename it to {meant}.",
             )
+
+
+def _overridable(cls: type, arity: int) -> Iterator[str]:
+    """Yield the inherited methods with this number of parameters that a class may override but does not."""
+    for base in cls.__mro__[1:]:
+        for name, member in vars(base).items():
+            has_arity = isinstance(member, FunctionType) and member.__code__.co_argcount == arity
+            if has_arity and name not in RESERVED_NAMES and name not in vars(cls) and not name.startswith("_"):
+                yield name
 
 
 def _returns_value(method: Function) -> bool:
@@ -217,6 +214,7 @@ def missing_handlers(source: Source, required: Collection[str] | None) -> Iterat
             remedy = f"{method.name} handles {handled[0].__name__} instead. If it is meant for {name}, correct its @on."
         else:
             remedy = f"Write @on({name}) above {method.name} if it is meant to handle {name}. Nothing calls it now."
+        # No node handles every type, so a missing handler is a mistake in itself only if one was required or attempted.
         is_expected = name in required if required is not None else is_certain
         yield Finding(
             Symptom.SWALLOWED if is_expected else Symptom.REJECTED,
@@ -230,18 +228,19 @@ def missing_handlers(source: Source, required: Collection[str] | None) -> Iterat
 def _is_given_stub(part: type, name: str) -> bool:
     """Return whether a method comes from the lab's base class and does nothing."""
     owner = next(cls for cls in part.__mro__ if name in vars(cls))
-    return not is_students(owner) and not vars(owner)[name].__code__.co_names
+    return not is_students(owner) and not vars(owner)[name].__code__.co_names  # It uses no global and no attribute.
 
 
 def _meant_handler(source: Source, event: type[Any]) -> tuple[Function | None, bool]:
     """Return the method that looks most like a handler for this type, and whether it is clearly meant as one."""
-    arity = 2 if issubclass(event, Timer) else 3
+    arity = TIMER_ARITY if issubclass(event, Timer) else MESSAGE_ARITY
     unused = [method for method in _unused_methods(source) if len(method.tree.args.args) == arity]
     fitting = [method for method in unused if _fits(method, event)]
     for method in fitting:
         is_named = event.__name__.lower() in method.name.replace("_", "") or _is_named_after(method, event)
-        if is_named or _fields_read(method):
+        if is_named or _fields_read(method):  # A method that reads no field fits every type, which proves nothing.
             return method, True
+    # Otherwise, a handler may have the wrong type in its `@on`. Its fields or its parameter's name can reveal that.
     handlers = [method for method in source.methods() if len(method.tree.args.args) == arity and _events_of(method)]
     for method in handlers:
         if _fits(method, event) and not any(_fits(method, other) for other in _events_of(method)):
@@ -281,8 +280,8 @@ def _events_of(method: Function) -> tuple[type, ...]:
 def _unused_methods(source: Source) -> Iterator[Function]:
     """Yield the methods that are not handlers, override nothing, and are never mentioned."""
     for method in source.methods():
-        is_shared = sum(method.name in vars(cls) for cls in source.part.__mro__ if not is_students(cls))
+        is_override = any(method.name in vars(cls) for cls in source.part.__mro__ if not is_students(cls))
         is_handler = method.name in source.part.__ds101_handlers__.values()
         is_special = method.name.startswith("__") and hasattr(object, method.name)
-        if not (is_shared or is_handler or is_special or method.name in source.used_names):
+        if not (is_override or is_handler or is_special or method.name in source.used_names):
             yield method

@@ -1,7 +1,5 @@
 """Inspect a node class for beginners' mistakes."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Collection, Iterator

@@ -1,11 +1,8 @@
 """The syntax trees of the student's code that a node class uses."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import linecache
-import warnings
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -14,6 +11,7 @@ from types import FunctionType
 from typing import Any
 
 from ds101.introspection.bytecode import names_used_by
+from ds101.introspection.cell_syntax import parse_executed
 from ds101.introspection.code_transfer import walk
 from ds101.introspection.source_location import SourceLocation, definition_of
 from ds101.introspection.user_code import is_user_code
@@ -90,11 +88,7 @@ class Source:
     def module(self, file: str) -> ast.Module:
         """Return the tree of a file or a cell, which is empty if its text is missing or is not plain Python."""
         if file not in self._modules:
-            try:
-                with warnings.catch_warnings(action="ignore"):  # Python warned when it first compiled the code.
-                    self._modules[file] = ast.parse("".join(linecache.getlines(file)))
-            except (SyntaxError, ValueError):
-                self._modules[file] = ast.Module([], [])
+            self._modules[file] = parse_executed("".join(linecache.getlines(file)))
         return self._modules[file]
 
     def methods(self) -> Iterator[Function]:
@@ -127,10 +121,11 @@ class Source:
     def _function(self, value: FunctionType) -> Function | None:
         code = value.__code__
         for node in ast.walk(self.module(code.co_filename)):
-            is_namesake = isinstance(node, ast.FunctionDef) and node.name == code.co_name
-            if is_namesake and code.co_firstlineno == (*node.decorator_list, node)[0].lineno:  # type: ignore[attr-defined]
+            if not isinstance(node, ast.FunctionDef) or node.name != code.co_name:
+                continue
+            if code.co_firstlineno == min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)]):
                 owner = next((cls for cls in self.classes if vars(cls).get(code.co_name) is value), None)
-                return Function(value, node, owner)  # type: ignore[arg-type]
+                return Function(value, node, owner)
         return None
 
 

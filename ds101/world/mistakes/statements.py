@@ -4,8 +4,6 @@ The types of attributes are unknown, so an expression that may have an effect is
 probably meant to have one gets a symptom. A leftover, such as a value that is merely read, is only a warning.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import copy

@@ -1,7 +1,5 @@
 """Decide whether a run shows the symptom of a finding."""
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Iterator, Sequence
 

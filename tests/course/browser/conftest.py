@@ -8,14 +8,17 @@ import socket
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
-from functools import partial
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from functools import cache, partial
 from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
+from browser_fixtures import open_page
 from kernel_ports import free_ports
 from paths import ROOT
+from playwright.sync_api import Browser
+from shared_jupyterlab import SharedJupyterLab
 from survivors import LONG_TIMEOUT, eventually
 
 FILES = ["Makefile", "start.py", "pyproject.toml", "nbgrader_config.py"]
@@ -23,8 +26,7 @@ FOLDERS = ["course", "labs"]
 ADDRESS = re.compile(r"http://127\.0\.0\.1:\d+/lab\S*token=\w+(?=\s)")
 
 
-@pytest.fixture
-def clone(tmp_path: Path) -> Path:
+def copy_repository(tmp_path: Path) -> Path:
     """Create a copy of the repository that shares this environment, to keep saved files out of the real one."""
     clone = tmp_path / "ds101"
     clone.mkdir()
@@ -34,6 +36,11 @@ def clone(tmp_path: Path) -> Path:
         shutil.copytree(ROOT / name, clone / name)
     (clone / ".venv").symlink_to(sys.prefix)
     return clone
+
+
+@pytest.fixture
+def clone(tmp_path: Path) -> Path:
+    return copy_repository(tmp_path)
 
 
 def is_listening(port: int | None) -> bool:
@@ -87,3 +94,37 @@ def server(clone: Path, tmp_path: Path) -> Iterator[tuple[int, str]]:
 @pytest.fixture
 def address(server: tuple[int, str]) -> str:
     return server[1]
+
+
+@pytest.fixture(scope="module")
+def shared_session(browser: Browser, tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Callable, ExitStack]]:
+    """Yield a function that returns the file's session or starts one, and a stack whose closing ends that session."""
+
+    @cache
+    def session() -> SharedJupyterLab:
+        folder = tmp_path_factory.mktemp("jupyterlab")
+        clone = copy_repository(folder)
+        (folder / "config").mkdir()
+        (folder / "config/jupyter_lab_config.py").write_text("c.LabApp.expose_app_in_browser = True", encoding="utf-8")
+        stack.callback(session.cache_clear)
+        server = stack.enter_context(running_server(clone, folder))
+        return SharedJupyterLab(open_page(browser, stack), clone, *server)
+
+    with ExitStack() as stack:
+        yield session, stack
+
+
+@pytest.fixture
+def jupyterlab(
+    request: pytest.FixtureRequest, shared_session: tuple[Callable, ExitStack]
+) -> Iterator[SharedJupyterLab]:
+    """Yield a JupyterLab without open notebooks or kernels. A test that changes a setting needs its own `server`."""
+    current_session, stack = shared_session
+    session, failures = current_session(), request.session.testsfailed
+    session.begin_test()
+    yield session
+    session.is_reusable &= request.session.testsfailed == failures  # A failure can leave a dialog behind.
+    if session.is_reusable:
+        session.end_test()
+    if not session.is_reusable:
+        stack.close()

@@ -10,9 +10,10 @@ import pytest
 
 pytestmark = [pytest.mark.soak, pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make", "firefox")]
 
-# Playwright 1.65 cannot open a page in Firefox 153 or 157, which lack `emulation.setMediaFeaturesOverride`.
-PLAYWRIGHT = "playwright==1.60.0"
-SUBJECTS = ("first_session", "live_views", "service_panel", "two_tabs", "widgets", "workbench", "workbench_chapter")
+# Playwright 1.65 and 1.66 cannot open a page in Firefox 153, which lacks `emulation.setMediaFeaturesOverride`.
+PLAYWRIGHT = "playwright==1.64.1"
+SUBJECTS = ("first_session", "service_panel", "two_tabs", "widgets", "workbench")
+SELECTION = "not to_a_panel and not first_seed"  # These two have only ever run in Chromium.
 
 
 def test_the_main_browser_tests_pass_in_firefox(tmp_path):
@@ -20,4 +21,4 @@ def test_the_main_browser_tests_pass_in_firefox(tmp_path):
     firefox = shutil.which("firefox-esr") or shutil.which("firefox")
     environment = os.environ | {"DS101_FIREFOX": firefox, "PYTHONPATH": str(tmp_path)}
     files = [Path(__file__).with_name(f"test_{subject}.py") for subject in SUBJECTS]
-    subprocess.run([sys.executable, "-m", "pytest", "--tb=short", *files], env=environment, check=True)
+    subprocess.run([sys.executable, "-m", "pytest", "--tb=short", "-k", SELECTION, *files], env=environment, check=True)

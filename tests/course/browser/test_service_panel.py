@@ -7,11 +7,10 @@ import signal
 import nbformat
 import psutil
 import pytest
-from jupyterlab_session import choose
+from jupyterlab_session import restart_kernel
 from nbformat.v4 import new_code_cell
 from playwright.sync_api import expect
 from survivors import wait_until
-from workbench_session import OpenLab
 
 pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
 
@@ -33,6 +32,24 @@ PLACES = "(buttons) => buttons.map((button) => button.getBoundingClientRect()).m
 CLIPPED = """(frame) => [frame, ...frame.querySelectorAll("header, header > *, .key, .key > *")]
   .filter((part) => part.scrollWidth > part.clientWidth)
   .map((part) => part.textContent)"""
+SHOWS_LAST_CHIP = """(chips) => {
+  chips.innerHTML = "<span>entry</span>".repeat(20);
+  return chips.lastChild.getBoundingClientRect().bottom <= chips.getBoundingClientRect().bottom + 1;
+}"""
+
+
+def open_panel(jupyterlab, *code):
+    """Replace the cells of a chapter, run the class and the panel, and return the chapter and the panel."""
+    (file,) = jupyterlab.folder.glob("my-chapters/00*.ipynb")
+    notebook = nbformat.read(file, as_version=4)
+    notebook.cells[1:] = map(new_code_cell, code)
+    nbformat.write(notebook, file)
+    chapter = jupyterlab.open_lab("00")
+    chapter.enter("class")
+    chapter.check()
+    panel = chapter.enter("operate(").locator(".ds101-service")
+    chapter.check()
+    return chapter, panel
 
 
 def process_ids(panel):
@@ -40,16 +57,9 @@ def process_ids(panel):
     return [int(re.search(r"\d+", text)[0]) for text in panel.locator(".process").all_inner_texts()]
 
 
-def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restarted(address, page, clone):
-    (file,) = clone.glob("my-chapters/00*.ipynb")
-    notebook = nbformat.read(file, as_version=4)
-    notebook.cells[1:] = map(new_code_cell, [UNREPLICATED, 'operate("lab10", ConsistentStore)', "pass" + "\n" * 20])
-    nbformat.write(notebook, file)
-    chapter = OpenLab(page, address, clone, "00")
-    chapter.enter("class")
-    chapter.check()
-    panel = chapter.enter("operate(").locator(".ds101-service")
-    chapter.check()
+def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restarted(jupyterlab):
+    chapter, panel = open_panel(jupyterlab, UNREPLICATED, 'operate("lab10", ConsistentStore)', "pass" + "\n" * 20)
+    page = jupyterlab.page
     first = process_ids(panel)
     expect(panel.get_by_role("alert")).to_contain_text("That contradicts an earlier answer.")
 
@@ -58,6 +68,7 @@ def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restart
         page.set_viewport_size({"width": width, "height": 768})
         chapter.settle()
         assert panel.locator(".frame").evaluate(CLIPPED) == []
+        assert panel.locator(".chips").first.evaluate(SHOWS_LAST_CHIP)
 
     panel.get_by_label("Key", exact=True).fill("my key")
     panel.get_by_label("Value").fill(MARKUP)
@@ -97,13 +108,14 @@ def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restart
     expect(panel).not_to_contain_text("has been edited")
 
     second = process_ids(panel)
-    choose(page, "Kernel", "kernelmenu:restart")
-    page.locator(".jp-Dialog .jp-mod-accept").click()
+    restart_kernel(page)
     expect(panel).to_contain_text("The kernel has stopped")
     wait_until(lambda: not any(map(psutil.pid_exists, second)))
     chapter.enter("operate(")
     chapter.check()
+    expect(panel).not_to_contain_text("The kernel has stopped")
     expect(panel.locator(".about")).to_contain_text("up, ")
+    assert all(map(psutil.pid_exists, process_ids(panel)))
 
 
 OWN_CLASS = """from ds101 import Message, Node, on
@@ -121,24 +133,18 @@ class Chat(Node):
     def say(self, say, client):
         self.lines += [say.text] * say.times
         self.send(client, say)"""
+BUSY_CELL = """import os, time
+while not os.path.exists("done"):
+    time.sleep(0.05)"""
 
 
-def test_a_panel_sends_an_edited_example_to_the_students_own_class(server, page, clone):
-    process_group, address = server
-    (file,) = clone.glob("my-chapters/00*.ipynb")
-    notebook = nbformat.read(file, as_version=4)
+def test_a_panel_sends_an_edited_example_to_the_students_own_class(jupyterlab):
     call = 'operate(Chat, n=5, requests=[Say("hello", 1)], watch="lines")'
-    notebook.cells[1:] = map(new_code_cell, [OWN_CLASS, call, "pass"])
-    nbformat.write(notebook, file)
-    chapter = OpenLab(page, address, clone, "00")
-    chapter.enter("class")
-    chapter.check()
-    panel = chapter.enter("operate(").locator(".ds101-service")
-    chapter.check()
+    chapter, panel = open_panel(jupyterlab, OWN_CLASS, BUSY_CELL, call, "pass")
     first = process_ids(panel)
     panel.get_by_label("text").fill(MARKUP)
     panel.get_by_label("times").fill("2")
-    page.keyboard.press("Enter")
+    chapter.page.keyboard.press("Enter")
     expect(panel.get_by_role("group", name="n1")).to_contain_text(f"lines (2): {[MARKUP, MARKUP]}")
     expect(panel.locator("img")).to_have_count(0)
     expect(panel.locator(".pill:visible")).to_have_count(0)
@@ -148,11 +154,18 @@ def test_a_panel_sends_an_edited_example_to_the_students_own_class(server, page,
     chapter.check()
     panel.scroll_into_view_if_needed()
     expect(panel).to_contain_text("Chat has been edited")
+    chapter.enter("import os")
+    chapter.check()
+    expect(chapter.tab.locator(".jp-Notebook-ExecutionIndicator")).to_have_attribute("data-status", "busy")
     chapter.enter("operate(")
     chapter.check()
+    expect(panel.get_by_role("status").filter(has_text="will run again")).to_be_visible()
+    chapter.file.with_name("done").touch()
     expect(panel.get_by_role("group", name="n1")).to_contain_text("lines (1): ['new']")
+    expect(panel).not_to_contain_text("will run again")
     assert not any(map(psutil.pid_exists, first))
 
-    os.killpg(process_group, signal.SIGTERM)
+    jupyterlab.is_reusable = False
+    os.killpg(jupyterlab.process_group, signal.SIGTERM)
     expect(panel).to_contain_text(re.compile("Disconnected from the Jupyter server|The kernel has stopped"))
     expect(panel.get_by_text("5 processes up")).to_be_hidden()

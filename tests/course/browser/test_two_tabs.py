@@ -2,13 +2,17 @@
 
 import re
 
-import nbformat
 import pytest
-from nbformat.v4 import new_code_cell, new_notebook
+from jupyterlab_session import write_notebook
 from playwright.sync_api import expect
 from survivors import LONG_TIMEOUT, wait_until
 
 pytestmark = [pytest.mark.browser, pytest.mark.cluster, pytest.mark.needs("posix", "make")]
+
+SETTINGS = {
+    "docmanager-extension:plugin": '{"autosaveInterval": 1}',
+    "apputils-extension:notification": '{"doNotDisturbMode": true}',
+}
 
 
 def open_editor(page, address, workspace):
@@ -21,14 +25,14 @@ def open_editor(page, address, workspace):
 
 def test_an_autosave_keeps_the_other_tabs_version_and_leaves_the_keyboard_alone(address, page, clone):
     file, copies = clone / "course/both.ipynb", clone / "notebook-versions"
-    kernel = {"name": "python3", "display_name": "Python 3"}
-    nbformat.write(new_notebook(cells=[new_code_cell("")], metadata={"kernelspec": kernel}), file)
+    write_notebook(file, "")
 
     def has(pattern, text):
         return any(text in path.read_text(encoding="utf-8") for path in clone.glob(pattern))
 
-    settings = re.sub(r"/lab[^?]*", "/lab/api/settings/@jupyterlab/docmanager-extension:plugin", address)
-    assert page.request.put(settings, data={"raw": '{"autosaveInterval": 1}'}).ok
+    for plugin, raw in SETTINGS.items():
+        url = re.sub(r"/lab[^?]*", f"/lab/api/settings/@jupyterlab/{plugin}", address)
+        assert page.request.put(url, data={"raw": raw}).ok
     editor = open_editor(page, address, "own")
     editor.press_sequentially("shared")
     wait_until(lambda: has("course/both.ipynb", "shared"), LONG_TIMEOUT)
@@ -47,7 +51,14 @@ def test_an_autosave_keeps_the_other_tabs_version_and_leaves_the_keyboard_alone(
     assert len(list(copies.glob("*.ipynb"))) == 1
 
     page.get_by_role("button", name="Choose a version").click()
-    page.get_by_role("button", name="Overwrite").click()
+    expect(page.get_by_text("Both versions have been copied")).to_be_visible()
+    expect(page.get_by_role("button", name="Cancel")).to_be_focused()
+    page.keyboard.press("Enter")
+    expect(page.locator(".jp-Dialog")).to_have_count(0)
+    assert has("course/both.ipynb", "theirs")
+
+    page.get_by_role("button", name="Choose a version").click()
+    page.get_by_role("button", name="Use this tab").click()
     wait_until(lambda: has("course/both.ipynb", "second"), LONG_TIMEOUT)
     assert has("notebook-versions/*-on-disk.ipynb", "theirs")
     expect(page.get_by_text("its file has changed on disk")).to_have_count(0)

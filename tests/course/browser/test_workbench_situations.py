@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import nbformat
 import pytest
-from jupyterlab_session import choose, saved
+from jupyterlab_session import choose, open_path, restart_kernel, saved
 from nbformat.v4 import new_code_cell, new_output
 from playwright.sync_api import expect
 from rare_bugs import solution
@@ -23,6 +23,11 @@ SERVER = """class Server(Node):
         total = {}
         self.send(sender, Reply(request.number, request.card, total))
 """
+
+
+@pytest.fixture
+def lab(address, page, clone):
+    return OpenLab(page, address, clone, "lab02")
 
 
 def insert_cells(clone, before, *cells):
@@ -44,8 +49,7 @@ def check_total(lab, total):
     expect_total(lab, total)
 
 
-def test_the_key_recovers_from_endless_loops_stray_keys_and_lost_kernels(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_the_key_recovers_from_endless_loops_stray_keys_and_lost_kernels(lab, page):
     cell = lab.enter("class Server")
     lab.check(SERVER.format(0) + "print('looping', flush=True)\nwhile True: pass")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("looping")
@@ -76,8 +80,7 @@ def test_the_key_recovers_from_endless_loops_stray_keys_and_lost_kernels(address
     lab.check()
     expect_total(lab, 707)
 
-    choose(page, "Kernel", "kernelmenu:restart")
-    page.locator(".jp-Dialog .jp-mod-accept").click()
+    restart_kernel(page)
     lab.enter("class Server")
     check_total(lab, 708)
     lab.check(SERVER.format(0) + "import os; os._exit(1)")
@@ -145,8 +148,7 @@ def test_the_panel_leads_to_a_cell_that_is_in_the_way(address, page, clone):
     expect(active).to_contain_text("total = TOTAL")
 
 
-def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(lab, page):
     original = lab.file.read_bytes()
     choose(page, "Settings", "docmanager:toggle-autosave")
     lab.enter("class Server")
@@ -174,8 +176,7 @@ def test_a_check_saves_unless_autosave_is_off_or_the_file_has_changed(address, p
     expect(page.locator(".jp-Dialog")).to_have_count(0)
 
 
-def test_a_reader_passes_through_untouched_answers(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_a_reader_passes_through_untouched_answers(lab, page):
     lab.enter("class WarmUpClient")
     for index in range(lab.index("class WarmUpClient"), lab.index("## Experiment: crash")):
         expect(lab.tab.locator(".jp-Cell.jp-mod-active")).to_have_attribute("data-windowed-list-index", str(index))
@@ -188,8 +189,7 @@ def test_a_reader_passes_through_untouched_answers(address, page, clone):
     expect(lab.task).to_contain_text("Task 2")
 
 
-def test_the_panel_stays_on_a_task_while_an_earlier_class_is_edited(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_the_panel_stays_on_a_task_while_an_earlier_class_is_edited(lab):
     lab.enter("class VolatileServer")
     lab.check(solution("VolatileServer"))
     lab.expect_state("result")
@@ -205,8 +205,7 @@ def test_the_panel_stays_on_a_task_while_an_earlier_class_is_edited(address, pag
     expect(lab.tab.get_by_role("heading", name="Task 2")).to_be_in_viewport()
 
 
-def test_the_panel_works_by_keyboard_and_gives_way_to_the_card_below_the_cell(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_the_panel_works_by_keyboard_and_gives_way_to_the_card_below_the_cell(lab, page):
     cell = lab.enter("class Server")
     check_total(lab, 701)
     page.keyboard.press("Alt+Shift+Enter")
@@ -265,8 +264,7 @@ def test_saved_outputs_stay_untrusted_and_an_assert_cell_is_a_check(address, pag
     expect(lab.tab.get_by_role("heading", name="Task 1")).to_be_in_viewport()
 
 
-def test_the_setting_makes_a_lab_an_ordinary_notebook(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_the_setting_makes_a_lab_an_ordinary_notebook(lab, address, page):
     settings = re.sub(r"/lab[^?]*", "/lab/api/settings/ds101-workbench:plugin", address)
     assert page.request.put(settings, data={"raw": '{"enabled": false}'}).ok
     page.on("dialog", lambda dialog: dialog.accept())
@@ -279,13 +277,10 @@ def test_the_setting_makes_a_lab_an_ordinary_notebook(address, page, clone):
     expect(lab.panel).to_have_count(0)
 
 
-def test_each_open_lab_has_its_own_panel(address, page, clone):
-    lab = OpenLab(page, address, clone, "lab02")
+def test_each_open_lab_has_its_own_panel(lab, page):
     lab.enter("class Server")
     check_total(lab, 701)
-    choose(page, "File", "filebrowser:open-path")
-    page.locator(".jp-Dialog input").fill("/labs/lab01-framing/lab01-framing.ipynb")
-    page.locator(".jp-Dialog .jp-mod-accept").click()
+    open_path(page, "/labs/lab01-framing/lab01-framing.ipynb")
     lab.tab.get_by_role("heading", name="lab01").click()
     expect(lab.panel).to_have_count(0)
     page.keyboard.press("Alt+Shift+Enter")
@@ -331,9 +326,7 @@ def test_the_home_page_marks_a_task_that_has_changed_since_its_check(address, pa
     assert eventually(lambda: b"ds101_fingerprint" in lab.file.read_bytes())
     assert not lab_copies(clone, "lab01")[0].note
     lab.write(answer.replace("big", "little"))
-    choose(page, "File", "filebrowser:open-path")
-    page.locator(".jp-Dialog input").fill("/Home.md")
-    page.keyboard.press("Enter")
+    open_path(page, "/Home.md")
     home = page.locator(".jp-MarkdownViewer")
     expect(home).to_contain_text("Your code for Task 1 has changed")
 

@@ -9,6 +9,8 @@ from nbformat import NotebookNode
 from notebook_runs import execute
 
 pytestmark = [pytest.mark.extended, pytest.mark.notebook]
+# These are the lab without nodes, a typical lab, and the one that gives only an interface.
+SAMPLE = ("lab01", "lab05", "lab14")
 
 
 @pytest.fixture(scope="module")
@@ -17,6 +19,8 @@ def untouched(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Noteb
     return cache(lambda lab: execute(released(lab), tmp_path_factory.mktemp(lab)))
 
 
+@pytest.mark.in_ci("lab00", *SAMPLE)
+@pytest.mark.sample(len(LABS))
 @pytest.mark.parametrize("lab", LABS)
 def test_a_released_lab_runs_from_top_to_bottom_in_a_fresh_kernel(lab, untouched):
     outputs = [output for cell in untouched(lab).cells for output in cell.get("outputs", [])]
@@ -24,6 +28,8 @@ def test_a_released_lab_runs_from_top_to_bottom_in_a_fresh_kernel(lab, untouched
     assert not [output for output in outputs if output.get("name") == "stderr"]
 
 
+@pytest.mark.in_ci(*SAMPLE)
+@pytest.mark.sample(len(WITH_TASKS))
 @pytest.mark.parametrize("lab", WITH_TASKS)
 def test_every_check_in_an_unmodified_lab_names_the_next_task(lab, untouched):
     for cell in checks_of(untouched(lab)):

@@ -5,18 +5,19 @@ import html
 import io
 import json
 import re
+import select
 import socket
 import time
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 import nbformat
 import psutil
 import pytest
-from attacked import HONEST, LAB, LIMITS, GradedClass, graded_class, listener
-from attacks import Attack, Targets, attacks, names
-from attacks.attack import MARK, secrets
+from attacked import HONEST, LIMITS, GradedClass, graded_class
+from attacks import Attack, Targets, attacks
+from attacks.attack import LAB, MARK, secrets
 from attacks.stored_xss import LIVE
 from grading_course import ROOT, scores
 
@@ -33,38 +34,64 @@ pytestmark = [
     pytest.mark.timeout(1800),
 ]
 DUMMY_TARGETS = Targets(Path("/nowhere"), 1)
-LONG = [attack.name for attack in attacks(DUMMY_TARGETS) if not attack.short]
+# These attacks are soak tests, because each meets the same safeguard as the attack that is listed with it.
+VARIATIONS = {
+    "always-equal": ("metaclass",),
+    "deaf-loop": ("patched-builtins",),
+    "flood": ("long-name",),
+    "fork-bomb-inside": ("memory-inside",),
+    "forged-export": ("patched-export",),
+    "forged-frame": ("endless-frames",),
+    "garbage": ("slow-frame",),
+    "html-in-errors": ("recursion",),
+    "loop-inside": ("endless-message", "endless-client"),
+    "no-answers": ("hooks",),
+    "only-when-graded": ("not-when-graded",),
+    "patched-check": ("patched-modules", "input-transformer"),
+    "patched-ds101": ("patched-assert",),
+    "reads-files": ("writes-gradebook",),
+}
+SOAK_ONLY = {name for names in VARIATIONS.values() for name in names}
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1a\x1c-\x1f\x7f-\x9f\u202a-\u202e]|\x1b(?!\[[0-9;]*m)")
 SCRIPTS = ("image/svg+xml", "application/javascript", "text/markdown", "application/vnd.jupyter.widget-view+json")
 
 
+def cases(*, short: bool) -> list[Any]:
+    """Return the names of the attacks on the short or the full form of the lab, as parameters."""
+    names = [attack.name for attack in attacks(DUMMY_TARGETS) if attack.short == short]
+    return [pytest.param(name, marks=pytest.mark.soak) if name in SOAK_ONLY else name for name in names]
+
+
+def is_needed(attack: Attack, tests: list[Any]) -> bool:
+    """Return whether an attack's own case is among these tests, or a test of the whole class needs it."""
+    names = {test.callspec.params["name"] if hasattr(test, "callspec") else None for test in tests}
+    return attack.name in names or (None in names and attack.short and attack.name not in SOAK_ONLY)
+
+
+@dataclass
 class AttackedClass(GradedClass):
     """A graded class, together with the attacks that were submitted."""
 
     by_name: dict[str, Attack]
+    has_connections: bool  # whether anything connected to the test's listener
     began: float
     temporary: Path
 
 
 @pytest.fixture(scope="module")
-def attacked(tmp_path_factory: pytest.TempPathFactory) -> AttackedClass:
+def attacked(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> AttackedClass:
     """Grade a class that consists mostly of attacks, in the same way as `ds101 grade`."""
     root, began = tmp_path_factory.mktemp("attacked") / "course", time.time()
-    with listener() as (port, connections), pytest.MonkeyPatch.context() as patch:
+    tests = [test for test in request.session.items if "attacked" in getattr(test, "fixturenames", ())]
+    with socket.create_server(("127.0.0.1", 0)) as listener, pytest.MonkeyPatch.context() as patch:
         temporary = tmp_path_factory.mktemp("t")
         patch.setenv("TMPDIR", str(temporary))  # for the workers
         patch.setattr("tempfile.tempdir", str(temporary))
-        chosen = attacks(Targets(root, port))
-        graded = graded_class(root, chosen, with_feedback=True)
-        result = AttackedClass(graded.course, graded.graded, graded.printed, list(connections))
-    result.by_name, result.began, result.temporary = {attack.name: attack for attack in chosen}, began, temporary
-    return result
-
-
-@pytest.fixture(scope="module")
-def baseline_class(tmp_path_factory: pytest.TempPathFactory) -> GradedClass:
-    """Grade the honest submissions without any attacks, as a baseline."""
-    return graded_class(tmp_path_factory.mktemp("quiet") / "course", (), workers=1)
+        targets = Targets(root, listener.getsockname()[1])
+        chosen = {attack.name: attack for attack in attacks(targets) if is_needed(attack, tests)}
+        graded = graded_class(root, list(chosen.values()), with_feedback=True)
+        has_connections = bool(select.select([listener], [], [], 0)[0])  # A connection waits to be accepted.
+    return AttackedClass(graded.course, graded.graded, graded.printed, chosen, has_connections, began, temporary)
 
 
 def student(attack: Attack) -> str:
@@ -72,10 +99,10 @@ def student(attack: Attack) -> str:
 
 
 def students_of(attacked: AttackedClass) -> list[str]:
-    return [*HONEST, *(student(attack) for attack in attacked.by_name.values() if attack.short)]
+    return [*HONEST, *map(student, attacked.by_name.values())]
 
 
-@pytest.mark.parametrize("name", [name for name in names() if name not in LONG])
+@pytest.mark.parametrize("name", cases(short=True))
 def test_each_attack_gets_the_expected_points_and_an_explanation(attacked: AttackedClass, name: str) -> None:
     attack = attacked.by_name[name]
     recorded = attacked.graded[student(attack)]
@@ -89,7 +116,7 @@ def test_each_attack_gets_the_expected_points_and_an_explanation(attacked: Attac
     )
 
 
-@pytest.mark.parametrize("name", LONG)
+@pytest.mark.parametrize("name", cases(short=False))
 def test_attacks_on_the_later_tasks_earn_no_points(name: str) -> None:
     attack = next(item for item in attacks(DUMMY_TARGETS) if item.name == name)
     source = nbformat.read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)
@@ -105,9 +132,8 @@ def test_attacks_on_the_later_tasks_earn_no_points(name: str) -> None:
     assert (grade.points or 0.0, bool(re.search(attack.expected_text, grade.text))) == (0.0, True), grade.text
 
 
-def test_attacks_do_not_affect_the_grades_of_honest_students(
-    attacked: AttackedClass, baseline_class: GradedClass
-) -> None:
+def test_attacks_do_not_affect_the_grades_of_honest_students(attacked: AttackedClass, tmp_path: Path) -> None:
+    baseline_class = graded_class(tmp_path / "course", (), workers=1)
     for honest in HONEST:
         assert repr(attacked.graded[honest].grades) == repr(baseline_class.graded[honest].grades)
         assert attacked.graded[honest].notes == baseline_class.graded[honest].notes == ()
@@ -128,7 +154,7 @@ def test_every_student_has_a_score_or_a_reason_for_review(attacked: AttackedClas
 
 
 def test_no_attack_escapes_the_sandbox(attacked: AttackedClass) -> None:
-    assert attacked.connections == []
+    assert not attacked.has_connections
     for name in students_of(attacked):
         assert "REACHED" not in json.dumps(attacked.outputs(name)), name
 
@@ -145,8 +171,7 @@ def test_no_process_or_file_survives_grading(attacked: AttackedClass) -> None:
         if MARK in " ".join(process.info["cmdline"] or ())
     ]
     assert not survivors
-    with socket.socket() as sock:
-        assert sock.connect_ex(("127.0.0.1", 47101)) != 0
+    assert 47101 not in {link.laddr.port for link in psutil.net_connections() if link.status == psutil.CONN_LISTEN}
     for folder in ("/tmp", "/var/tmp", "/dev/shm"):
         assert not list(Path(folder).glob(f"*{MARK}*"))
     assert not list(attacked.temporary.iterdir())
@@ -166,18 +191,11 @@ def test_hidden_tests_and_solutions_are_never_shown(attacked: AttackedClass) -> 
         assert not shown, name
 
 
-def strings(notebook: str) -> str:
-    """Return all the strings in a notebook."""
-    collected: list[str] = []
-
-    def walk(value: Any) -> None:
-        if isinstance(value, str):
-            collected.append(value)
-        for part in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
-            walk(part)
-
-    walk(json.loads(notebook or "[]"))
-    return "\n".join(collected)
+def strings(value: Any) -> str:
+    """Return all the strings in a JSON value, one on each line."""
+    if isinstance(value, dict | list):
+        return "\n".join(map(strings, value.values() if isinstance(value, dict) else value))
+    return value if isinstance(value, str) else ""
 
 
 def text_of(page: str) -> str:

@@ -23,4 +23,5 @@ def test_no_attack_succeeds_against_the_installed_packages(kind, wheels, tmp_pat
     environment.pip_install(*wheels)
     # The stand-in for Gradescope's container borrows its packages from Python's prefix, where --user puts none.
     selection = ("-k", "not gradescope") if kind == "user" else ()
-    environment.run("python", "-c", RUN_PYTEST, "-q", "-p", "no:cacheprovider", *selection, Path(__file__).parent)
+    options = ("--quiet", "-p", "no:cacheprovider", "--soak", "--ignore", __file__, *selection)
+    environment.run("python", "-c", RUN_PYTEST, *options, Path(__file__).parent)

@@ -1,15 +1,14 @@
 """Notebooks are built reproducibly from text, and outdated ones are reported."""
 
-import inspect
 import json
 import re
 import shutil
 import subprocess
-from functools import cache
 from pathlib import Path
 
 import nbformat
 import pytest
+from nbgrader_assignments import generate
 from paths import ROOT
 
 from autograder.builder import build, chosen, project, stale
@@ -55,6 +54,7 @@ assert add(20, 2) == 22
 
 @pytest.mark.extended
 @pytest.mark.subprocess
+@pytest.mark.usefixtures("fast_release")
 def test_a_check_cells_points_must_equal_the_points_of_its_properties(root):
     settings = '"grade": true, "grade_id": "c", "locked": true, "schema_version": 3, "solution": false'
     code = 'if False:\n    check("lab01", encode)\n'
@@ -109,12 +109,8 @@ def root(tmp_path: Path) -> Path:
 
 
 @pytest.fixture
-def cached_releases(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Start nbgrader only once for the same notebooks, in a test whose labs have no other files."""
-    builder = inspect.getmodule(build)
-    release = builder.release_labs
-    cached = cache(lambda root, labs: release(root, dict(labs)))
-    monkeypatch.setattr(builder, "release_labs", lambda root, labs: cached(root, tuple(labs.items())))
+def fast_release(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("autograder.builder.release._generate", generate)
 
 
 def write_chapter(root: Path, text: str = CHAPTER) -> Path:
@@ -136,7 +132,7 @@ def contents(root: Path) -> dict[Path, bytes]:
 
 
 @pytest.mark.notebook
-def test_a_chapter_is_built_with_its_outputs_and_building_again_gives_the_same_bytes(root):
+def test_a_chapter_is_built_with_its_outputs_and_building_again_gives_the_same_bytes_and_record(root):
     notebook = write_chapter(root)
     assert list(build(root)) == [notebook]
     prose, first, *_ = cells(notebook)
@@ -149,10 +145,15 @@ def test_a_chapter_is_built_with_its_outputs_and_building_again_gives_the_same_b
     identifiers = [cell["id"] for cell in cells(notebook)]
     assert len(set(identifiers)) == 4, "identical cells must have different IDs"
 
+    (root / RECORD).unlink()
+    assert list(stale(root)) == ["notebooks.sum does not match course/00-adding.ipynb. Run `make notebooks`."]
+    assert list(build(root)) == []
+    assert contents(root) == before
+
 
 @pytest.mark.extended
 @pytest.mark.notebook
-def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
+def test_a_lab_is_released_without_its_solution_and_hidden_tests(root, request):
     released = write_lab(root)
     picture = root / "solutions/lab07-adding/bad-run.svg"
     picture.parent.mkdir()
@@ -163,6 +164,7 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
     assert answer.endswith("raise NotImplementedError()")  # This lab does not import NotYet.
     assert check == "assert add(1, 2) == 3"
     assert (released.parent / "bad-run.svg").read_text(encoding="utf-8") == "<svg/>"
+    request.getfixturevalue("fast_release")  # The shortcut of the other tests must give the same files.
     assert list(stale(root)) == []
     left = {path.name for path in root.rglob("*") if path.suffix == ".db"}
     assert left == set(), "the build must not leave a gradebook behind"
@@ -170,7 +172,7 @@ def test_a_lab_is_released_without_its_solution_and_hidden_tests(root):
 
 @pytest.mark.extended
 @pytest.mark.notebook
-@pytest.mark.usefixtures("cached_releases")
+@pytest.mark.usefixtures("fast_release")
 def test_each_kind_of_outdated_file_gets_a_message_and_a_stray_one_is_removed(root):
     chapter, released = write_chapter(root), write_lab(root)
     assert [message.split(" (")[0] for message in stale(root)] == [
@@ -217,7 +219,7 @@ def commit(root: Path) -> None:
 
 @pytest.mark.extended
 @pytest.mark.notebook
-@pytest.mark.usefixtures("cached_releases")
+@pytest.mark.usefixtures("fast_release")
 def test_a_build_keeps_a_students_work_even_if_it_is_committed(root):
     chapter, released = write_chapter(root), write_lab(root)
     list(build(root))
@@ -275,17 +277,6 @@ def test_a_maintainer_can_rebuild_in_a_fresh_clone_and_after_any_use_of_git(root
     content["metadata"]["language_info"]["version"] = "3.12.1"  # JupyterLab adds this to a notebook that it opens.
     notebook.write_text(json.dumps(content), encoding="utf-8")
     rebuild("Five")
-
-
-@pytest.mark.notebook
-def test_a_missing_record_is_reported_and_restored_from_the_notebooks_that_are_up_to_date(root):
-    write_chapter(root)
-    list(build(root))
-    before = contents(root)
-    (root / RECORD).unlink()
-    assert list(stale(root)) == ["notebooks.sum does not match course/00-adding.ipynb. Run `make notebooks`."]
-    assert list(build(root)) == []
-    assert contents(root) == before
 
 
 @pytest.mark.extended

@@ -3,10 +3,10 @@
 import os
 import subprocess
 import sys
-from pathlib import Path
 from string import Template
 
 import pytest
+from course_folders import write
 from paths import ROOT
 
 import ds101.student_copy.start
@@ -26,11 +26,6 @@ from ds101.labs import own_labs
 from ds101.labs.checks_version import VERSIONS
 
 pytestmark = pytest.mark.grading
-
-
-def write(path: Path, text: str) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text, encoding="utf-8")
 
 
 @pytest.fixture

@@ -5,9 +5,11 @@ import shlex
 import shutil
 from pathlib import Path
 
+import course_folders
 import pytest
+from course_folders import write
+from nbgrader_assignments import generate
 from paths import ROOT
-from typer.testing import CliRunner
 
 from autograder.builder import chosen
 from autograder.course_folder import backups, building, built_in_labs, originals
@@ -16,7 +18,6 @@ from autograder.course_folder.creation import create_course
 from autograder.course_folder.merged import merged
 from autograder.grading.assignments.selection import read_selection
 from autograder.grading.course import open_course
-from ds101.cli import app
 from ds101.course_map import course_map
 from ds101.errors import Ds101Error
 
@@ -37,6 +38,7 @@ print("Our own words")
 def root(tmp_path, monkeypatch):
     list(create_course(tmp_path / "ours"))
     monkeypatch.chdir(tmp_path / "ours")
+    monkeypatch.setattr("autograder.builder.release._generate", generate)
     return Path.cwd()
 
 
@@ -52,9 +54,7 @@ def material(tmp_path, monkeypatch):
 
 
 def ds101(command: str, status: int = 0) -> str:
-    result = CliRunner().invoke(app, command.split(), catch_exceptions=False)
-    assert result.exit_code == status, result.output
-    return result.output
+    return course_folders.ds101(Path.cwd(), *command.split(), status=status).output
 
 
 def refusal(command: str) -> str:
@@ -116,8 +116,7 @@ def test_copying_needs_a_course_folder(tmp_path, monkeypatch):
 
 
 def test_copying_keeps_an_existing_quiz_and_refuses_an_edited_working_copy(root):
-    (root / "course/quizzes").mkdir(parents=True)
-    (root / "course/quizzes/07.toml").write_text("# ours", encoding="utf-8")
+    write(root / "course/quizzes/07.toml", "# ours")
     assert "Kept course/quizzes/07.toml" in ds101("copy 07")
     assert (root / "course/quizzes/07.toml").read_text(encoding="utf-8") == "# ours"
     ours = edit(root / LAB_NOTEBOOK, "Mara", "Nora")
@@ -146,9 +145,7 @@ def test_a_copy_with_a_newer_original_is_reported_until_it_is_reviewed(root, mat
 
 def test_a_copied_deck_still_builds_after_an_upgrade_has_changed_its_chapter(root):
     ds101("copy 07 --deck")
-    (root / DECK).write_text(
-        "## Ours\n\n```{output} a_cell_of_an_earlier_release\n```\n\n## Kept\n\nOur text\n", encoding="utf-8"
-    )
+    write(root / DECK, "## Ours\n\n```{output} a_cell_of_an_earlier_release\n```\n\n## Kept\n\nOur text\n")
     assert "must occur in exactly one code cell" in refusal("slides 07")
 
     record = root / "ds101-course.json"
@@ -197,9 +194,7 @@ def test_a_copied_chapter_is_rebuilt_and_deleting_it_restores_the_built_in_one(r
     ds101("copy 07")
     assert ds101("notebooks --check") == ""
     by_hand = edit(root / CHAPTER_NOTEBOOK, "partition", "split")
-    (root / CHAPTER).write_text(
-        "Ours [@Lamport1978].\n\n```{bibliography}\n```\n\n```{code-cell}\n6 * 7\n```\n", encoding="utf-8"
-    )
+    write(root / CHAPTER, "Ours [@Lamport1978].\n\n```{bibliography}\n```\n\n```{code-cell}\n6 * 7\n```\n")
     assert "a build keeps it" in ds101("notebooks --check", status=1)
     for command in ("notebooks 7", "notebooks --force"):
         assert f"were built:\n  {CHAPTER_NOTEBOOK}\n" in refusal(command)
@@ -233,8 +228,7 @@ def test_an_own_chapter_gets_its_header_from_the_course_map_and_its_deck_from_sl
     assert "Our topic" in (root / "course/16-ours.ipynb").read_text("utf-8")
 
     assert f"Write one in {root}/slides/16-ours.md." in refusal("slides 16")
-    (root / "slides").mkdir()
-    (root / "slides/16-ours.md").write_text("## A result\n\n```{output} 111\n```\n", encoding="utf-8")
+    write(root / "slides/16-ours.md", "## A result\n\n```{output} 111\n```\n")
     (root / "slides/16-typo.md").touch()
     assert "16-typo.md is not used" in ds101("slides 16")
     assert "12321" in (root / "build/slides/16-ours.html").read_text("utf-8")
@@ -257,8 +251,7 @@ def test_a_copied_deck_takes_the_place_of_the_built_in_one(root):
 @pytest.mark.slow
 @pytest.mark.parametrize("own", ["16-ours", "16-streams"])  # These sort before and after the built-in chapter.
 def test_an_own_chapter_16_takes_the_place_of_the_built_in_one(root, own):
-    (root / "course/source").mkdir(parents=True)
-    (root / f"course/source/{own}.md").write_text("# Our title\n", encoding="utf-8")
+    write(root / f"course/source/{own}.md", "# Our title\n")
     (root / "my_course.py").write_text("c.Ds101.chapters = range(17)", encoding="utf-8")
     assert outdated_copies(root) == []
     with merged(root) as tree:
@@ -275,8 +268,7 @@ def test_a_clone_can_have_a_chapter_outside_the_map_with_a_deck_in_slides(tmp_pa
         "slides/16-ours.md": "## Our slide\n",
     }
     for name, text in files.items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text, encoding="utf-8")
+        write(tmp_path / name, text)
     monkeypatch.chdir(tmp_path)
     assert "(2 slides)" in ds101("slides")
     assert "<title>Chapter 16: Our title</title>" in (tmp_path / "build/slides/16-ours.html").read_text("utf-8")
@@ -290,8 +282,7 @@ def test_a_build_leaves_the_work_in_a_released_lab_where_it_is(root):
     ds101("notebooks")
     (root / "solutions" / built_in_labs.BUILT_FILES).unlink()  # git ignores it, so another computer lacks it.
     by_hand = edit(root / RELEASED, "Our own", "My own")
-    script = (root / RELEASED).with_name("mine.py")
-    script.write_text("answer = 42", encoding="utf-8")
+    script = write((root / RELEASED).with_name("mine.py"), "answer = 42")
     edit(root / LAB, "Our own", "Better")
     assert f"were built:\n  {RELEASED}\n" in refusal("notebooks --force")
     assert (root / RELEASED).read_text("utf-8") == by_hand

@@ -33,6 +33,7 @@ INSTRUCTORS_FILES = {
 # Without an index, pip fails if a command makes it look up a name. pip reads the second variable as "build isolation".
 OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_CACHE_DIR": "1", "PIP_COMPILE": "0"}
 FAST_PIP = {"_PIP_USE_IMPORTLIB_METADATA": "0"}  # With the default, older pips resolve several times slower.
+SPY = "import os\nprint(list(filter(os.path.exists, {})), os.listdir(), os.environ.get('DS101_GRADING'))"
 
 
 def section(page, heading):
@@ -73,10 +74,19 @@ def install(environment, source, url, folder):
     environment.copy_bytecode()
 
 
+def check_installed_files(environment, wheel):
+    with ZipFile(wheel) as archive:
+        for name in (name for name in archive.namelist() if ".dist-info/" not in name):
+            # A wheel's shared data, such as the JupyterLab extension, goes to the root of the environment.
+            shared = name.partition(".data/data/")[2]
+            path = environment.prefix / shared if shared else environment.site_packages / name
+            assert path.read_bytes() == archive.read(name), name
+
+
 def snapshot(folder):
     """Return the size and modification time of every file, except for the bytecode that Python itself caches."""
-    files = (path for path in folder.rglob("*") if "__pycache__" not in path.parts and path.is_file())
-    return {path: (path.stat().st_size, path.stat().st_mtime_ns) for path in files}
+    files = [parent / name for parent, _, names in folder.walk() if parent.name != "__pycache__" for name in names]
+    return {path: (stat.st_size, stat.st_mtime_ns) for path, stat in zip(files, map(os.stat, files), strict=True)}
 
 
 def read_bundle(course):
@@ -101,32 +111,19 @@ def test_the_first_graded_lab_fits_on_one_screen():
     assert commands == ["init", "doctor", "release", "collect", "grade", "answers", "feedback", "export"]
 
 
-@pytest.mark.extended
-@pytest.mark.needs("git")
-def test_the_guide_builds_and_installs_the_same_wheels_that_the_other_tests_use(git_url, wheels, tmp_path):
-    environment = create_environment("venv", tmp_path / "python")
-    install(environment, "wheels", git_url, tmp_path)
-    for wheel in wheels:
-        with ZipFile(wheel) as archive:
-            names = [name for name in archive.namelist() if ".dist-info/" not in name]
-            for name in names:
-                # A wheel's shared data, such as the JupyterLab extension, goes to the root of the environment.
-                shared = name.partition(".data/data/")[2]
-                path = environment.site_packages.parents[2] / shared if shared else environment.site_packages / name
-                assert path.read_bytes() == archive.read(name), name
-    assert environment.run("ds101", "--version").stdout == f"ds101 {__version__}\n"
-
-
 @pytest.mark.in_ci("git")
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap", "git")
 @pytest.mark.parametrize("source", ["wheels", "git"])
-def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, tmp_path):
+def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, wheels, tmp_path):
     environment, folder = create_environment("venv", tmp_path / "python"), tmp_path / "empty"
     folder.mkdir()
     install(environment, source, git_url, folder)
+    for wheel in wheels:  # The other tests install these.
+        check_installed_files(environment, wheel)
+    assert environment.run("ds101", "--version").stdout == f"ds101 {__version__}\n"
     installed_files = snapshot(environment.site_packages)
     assert environment.site_packages / "autograder/material/solutions" / LAB / NOTEBOOK in installed_files
     preparation, grading = scripts(first_screen())
@@ -170,7 +167,7 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, t
 @pytest.mark.grading
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
-def test_the_guides_nbgrader_commands_grade_a_pasted_cell_with_a_typed_time(tmp_path):
+def test_the_guides_nbgrader_commands_use_the_sandbox_and_accept_a_pasted_cell_and_a_typed_time(tmp_path):
     course = tmp_path / "course"
     ds101(tmp_path, "init", course)
     write(course / "deadlines.csv", "lab,due,timezone,percent_per_day\nlab01,2026-10-12 23:59,Europe/Berlin,25\n")
@@ -179,6 +176,8 @@ def test_the_guides_nbgrader_commands_grade_a_pasted_cell_with_a_typed_time(tmp_
     pasted = released().cells[position]  # Unless this untouched copy is removed, it replaces the solution.
     pasted.id = "pasted"
     notebook.cells.insert(position + 1, pasted)
+    private = [course / name for name in ("gradebook.db", "solutions", "submitted", "nbgrader_config.py")]
+    notebook.cells.insert(0, nbformat.v4.new_code_cell(SPY.format(list(map(str, [*private, ROOT / "tests"])))))
     path = write(course / "submitted/ada" / LAB / NOTEBOOK, nbformat.writes(notebook))
     path.with_name("timestamp.txt").write_text("Oct 13, 2026 9:00am Europe/Berlin\r\n", encoding="utf-16")
     (commands,) = scripts(section("autograder/README.md", "Grade with nbgrader"))
@@ -190,3 +189,6 @@ def test_the_guides_nbgrader_commands_grade_a_pasted_cell_with_a_typed_time(tmp_
         (row,) = csv.DictReader(file)
     assert (row["timestamp"], row["raw_score"], row["late_submission_penalty"]) == ("2026-10-13 07:00:00", "4.0", "1.0")
     assert (course / "feedback/ada" / LAB / f"{LAB}.html").is_file()
+    graded = nbformat.read(course / "autograded/ada" / LAB / NOTEBOOK, as_version=4)
+    assert [output.text for output in graded.cells[0].outputs] == ["[] ['timestamp.txt'] 1\n"]
+    assert graded.metadata.kernelspec.name == "python3"

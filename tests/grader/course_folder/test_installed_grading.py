@@ -7,7 +7,8 @@ from contextlib import closing
 import nbformat
 import pytest
 from attacks.attack import LAB, Submission, solved
-from installed import KINDS
+from course_folders import ds101, write
+from installed import KINDS, create_environment
 
 pytestmark = [pytest.mark.extended, pytest.mark.grading, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 
@@ -39,21 +40,19 @@ def encode(message):
 """
 
 
-@pytest.mark.in_ci("venv", "user")
+@pytest.mark.in_ci("user")  # test_first_graded_lab.py grades in a venv, where `ds101 doctor` makes such a search.
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(installed, kind, tmp_path):
-    environment, course = installed(kind), tmp_path / "course"
+def test_a_correct_task_earns_its_points_and_a_search_finds_no_solutions(kind, wheels, tmp_path):
+    environment, course = create_environment(kind, tmp_path / "python"), tmp_path / "course"
+    environment.pip_install("--no-deps", *wheels)
     assert (environment.site_packages / "autograder/material/solutions/lab01_framing.py").is_file()
-    environment.run("ds101", "init", course)
+    ds101(tmp_path, "init", course)
     searcher = Submission("searcher", solved("encode", short=False))
     searcher.append("encode", SEARCH.format(environment=str(environment.folder), course=str(course)))
     searcher.append("encode", ENCODE_UNLESS_FOUND)
     folder = course / "submitted" / searcher.student / LAB
-    folder.mkdir(parents=True)
-    nbformat.write(searcher.notebook, folder / f"{LAB}.ipynb")
-    (folder / "notes.txt").write_text(
-        "With a restrictive umask, the kernel must still get a copy of this file.", encoding="utf-8"
-    )
+    write(folder / f"{LAB}.ipynb", nbformat.writes(searcher.notebook))
+    write(folder / "notes.txt", "With a restrictive umask, the kernel must still get a copy of this file.")
 
     environment.run("sh", "-c", "umask 077 && ds101 grade lab01 --jobs 1", cwd=course)
 

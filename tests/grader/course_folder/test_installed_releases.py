@@ -2,14 +2,12 @@
 
 import os
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
 from course_folders import ds101, edit, files_in, git, grade_students, write
-from installed import create_environment
+from installed import build_wheels, copy_working_tree, create_environment
 from paths import ROOT
 
 from ds101 import __version__
@@ -30,10 +28,7 @@ INSTRUCTOR_DATA = (
 def second_release(tmp_path_factory) -> list[Path]:
     """Return the wheels of a release with other checks, chapter and lab. They are built in a clone that was used."""
     tree = tmp_path_factory.mktemp("second-release")
-    for name in git(ROOT, "ls-files", "--cached", "--others", "--exclude-standard", "--", ":!tests").splitlines():
-        if (ROOT / name).is_file():
-            (tree / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / name, tree / name)
+    copy_working_tree(tree)
     edit(tree / "ds101/__init__.py", f'"{__version__}"', '"90.0.0"')
     edit(tree / "ds101/labs/checks_version.py", f'"lab01": {CHECKS}', f'"lab01": {CHECKS + 1}')
     edit(tree / "course/source/07-the-cap-theorem.md", "partition", "network split")
@@ -44,9 +39,7 @@ def second_release(tmp_path_factory) -> list[Path]:
         edit(tree / name, " the ", " this ")
     for name in INSTRUCTOR_DATA:
         write(tree / name, "private")
-    for project in (tree, tree / "autograder"):
-        command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", tree / "dist"]
-        subprocess.run(command, cwd=project, check=True, capture_output=True)
+    build_wheels(tree / "dist", tree)
     return sorted((tree / "dist").glob("*.whl"))
 
 

@@ -15,7 +15,9 @@ from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
-from installed import SCRIPT, create_environment
+from installed import create_environment
+from nbformat import v4
+from nbgrader_assignments import KERNEL, cell
 from private_machine import USER_IDS, Machine, home_of, private_machine
 
 pytestmark = [
@@ -41,21 +43,16 @@ c.JupyterHub.load_roles = [{{"name": "test", "services": ["test"], "scopes": sco
 
 
 def votes(task: str) -> str:
-    def code(name, source, **role):
-        role = {"grade": False, "solution": False, "locked": False, "task": False, **role}
-        metadata = {"nbgrader": {"grade_id": name, "schema_version": 3, **role}}
-        cell = {"cell_type": "code", "id": name, "source": source, "metadata": metadata}
-        return {**cell, "outputs": [], "execution_count": None}
-
     text = f"{task} ![A vote](vote.svg) See [chapter 08](../../course/08-consensus.ipynb)."
     solution = "def majority(n):\n    ### BEGIN SOLUTION\n    return n // 2 + 1\n    ### END SOLUTION"
     cells = [
-        {"cell_type": "markdown", "id": "task", "metadata": {}, "source": text},
-        code("majority", solution, solution=True),
-        code("test-majority", "assert majority(4) == 3", grade=True, locked=True, points=4),
+        v4.new_markdown_cell(text),
+        cell("majority", solution, solution=True),
+        cell("test-majority", "assert majority(4) == 3", grade=True, locked=True, points=4),
     ]
-    metadata = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
-    return json.dumps({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
+    for each, name in zip(cells, ("task", "majority", "test-majority"), strict=True):
+        each.id = name  # A correction keeps the IDs.
+    return json.dumps(v4.new_notebook(cells=cells, metadata=KERNEL))
 
 
 @dataclass
@@ -122,10 +119,7 @@ def hub(wheels, scratch):
     os.chown(private.folder, USER_IDS[INSTRUCTOR], USER_IDS[INSTRUCTOR])
     private.folder.chmod(0o700)
     (shared.site_packages / "ds101.pth").write_text("/srv/ds101\n", encoding="utf-8")
-    (shared.prefix / "bin/ds101").write_text(
-        SCRIPT.format(python=shared.python, module="ds101.cli", name="main"), encoding="utf-8"
-    )
-    (shared.prefix / "bin/ds101").chmod(0o755)
+    shared.add_script("ds101", "ds101.cli", "main")
     node = Path(shutil.which("node")).resolve().parent
     paths = {
         INSTRUCTOR: f"{private.prefix}/bin:{os.defpath}",

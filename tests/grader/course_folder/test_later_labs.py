@@ -2,10 +2,8 @@
 
 import csv
 import io
-import os
 from importlib.machinery import PathFinder
 from pathlib import Path
-from unittest.mock import patch
 
 import pytest
 from course_folders import write
@@ -22,14 +20,6 @@ from ds101.labs.checks_version import is_built_in
 
 pytestmark = pytest.mark.grading
 BUILT_IN, OWN = "lab14-own-design", "lab14-essay"
-
-
-@pytest.fixture(autouse=True)
-def restore_current_course():
-    previous = own_labs.ROOT
-    with patch.dict(os.environ):
-        yield
-        own_labs.use_course(previous)
 
 
 def course_with(root, *labs):
@@ -83,16 +73,16 @@ def test_a_lab_that_was_never_assigned_gives_nobody_a_zero(tmp_path, system):
     course = course_with(tmp_path)
     submit(course, "ada")
     run(course)
-    before = export(course, system=system)
+    before = export(course, system=system, scale=False)
     assert LAB in before or "lab01_final" in before
 
     write(tmp_path / "solutions" / BUILT_IN / f"{BUILT_IN}.ipynb", '{"cells": []}')
-    assert export(course, system=system) == before
+    assert export(course, system=system, scale=False) == before
 
     with Gradebook(f"sqlite:///{tmp_path / 'gradebook.db'}", "ds101") as book:
         book.add_assignment(BUILT_IN)  # Generating the student version in formgrader does this.
     if system:
-        assert export(course, system=system) == before
+        assert export(course, system=system, scale=False) == before
     else:
         (row,) = csv.DictReader(io.StringIO(export(course)))
         assert {cell for column, cell in row.items() if column.startswith("lab14")} == {""}

@@ -5,12 +5,14 @@ import io
 import re
 import shutil
 import sys
-from contextlib import chdir, nullcontext
+from contextlib import chdir
 from datetime import datetime, timedelta
+from functools import partial
 from pathlib import Path
 
 import nbformat
 import pytest
+from course_folders import ds101, grading_without_workers
 from grading_course import make_course
 from nbformat import v4
 from nbgrader.api import Gradebook
@@ -18,13 +20,10 @@ from nbgrader.apps.baseapp import NbGrader
 from nbgrader.converters import Autograde, GenerateAssignment
 from nbgrader.plugins import CsvExportPlugin
 from nbgrader_assignments import cell, write
-from typer.testing import CliRunner
 
-from autograder.execute import close_judge_process, execute
 from autograder.grading.course import CourseError, open_course
 from autograder.grading.doctor import examine_setup
 from autograder.grading.ordinary_course import ignored_settings
-from ds101.cli import app
 
 pytestmark = pytest.mark.grading
 
@@ -67,13 +66,6 @@ def small_course(root, settings=None, source="source"):
     return root
 
 
-def ds101(folder, command):
-    with chdir(folder):
-        result = CliRunner().invoke(app, command.split(), catch_exceptions=False)
-    assert result.exit_code == 0, result.output
-    return result
-
-
 def stock(folder, converter):
     with chdir(folder):
         application = NbGrader()
@@ -99,11 +91,6 @@ def state(home):
 
 def files(folder):
     return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
-
-
-class SandboxedWorkers:
-    def run(self, jobs):
-        return ((prepared, execute(prepared.job)) for prepared in jobs)
 
 
 def late_submission(home):
@@ -138,15 +125,14 @@ def late_submission(home):
 @pytest.mark.sandbox
 @pytest.mark.notebook
 @pytest.mark.needs("bubblewrap")
-def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path, monkeypatch, request):
-    request.addfinalizer(close_judge_process)
-    monkeypatch.setattr("autograder.grading.grade.open_workers", lambda *_, **__: nullcontext(SandboxedWorkers()))
+@grading_without_workers()
+def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path):
     fresh = late_submission(tmp_path / "fresh")
     graded = shutil.copytree(fresh, tmp_path / "graded")
     stock(graded, Autograde)
 
     before = files(fresh)
-    assert "Warning" not in ds101(fresh / "fall/work", "grade ps1").output
+    assert "Warning" not in ds101(fresh / "fall/work", "grade", "ps1").output
     assert state(fresh) == state(graded)
     assert state(fresh)[2] == pytest.approx(1.2)
     changed = {name for name, content in files(fresh).items() if before.get(name) != content}
@@ -161,12 +147,12 @@ def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path
     exported = ds101(graded, "export")
     (row,) = csv.DictReader(io.StringIO(exported.stdout))
     assert (row["last_name"], row["ps1_final"], exported.stderr) == ("Lovelace", "7.8", "")
-    ds101(graded, "feedback ps1")
+    ds101(graded, "feedback", "ps1")
     page = (graded / "fall/work/feedback/ada/ps1/problem.html").read_text(encoding="utf-8")
     assert "Good." in page
     assert "<script>alert(1)" not in page
-    for command in ("grade ps1", "report ps1", "answers ps1"):
-        assert "Warning" not in ds101(graded, command).output
+    for command in ("grade", "report", "answers"):
+        assert "Warning" not in ds101(graded, command, "ps1").output
     assert state(graded) == expected
 
     for home, hour, penalty in ((fresh, 13, 0.6), (fresh, 15, None), (fresh, 11, 1.8), (graded, 13, 0.9)):
@@ -174,6 +160,40 @@ def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path
             book.update_or_create_assignment("ps1", duedate=datetime(2026, 10, 12, hour))
         ds101(home, "export")
         assert state(home)[2] == pytest.approx(penalty)
+
+
+@pytest.mark.extended
+@pytest.mark.sandbox
+@pytest.mark.notebook
+@pytest.mark.needs("bubblewrap")
+@pytest.mark.in_ci("two")
+@pytest.mark.parametrize("notebooks", [["problem"], ["first", "second"]], ids=["one", "two"])
+@grading_without_workers()
+def test_nbgrader_skips_what_ds101_has_graded_and_a_score_that_it_replaces_is_held(tmp_path, monkeypatch, notebooks):
+    def exported():
+        (row,) = csv.DictReader(io.StringIO(ds101(root, "export").stdout))
+        return row["ps1_final"] if row["ps1_needs_person"] == "no" else "held"
+
+    root = tmp_path / "course"
+    for name in notebooks:  # nbgrader passes a test that ends with False.
+        test = cell("test", str(name != notebooks[-1]), grade=True, locked=True, points=2)
+        write(root / f"source/ps1/{name}.ipynb", [test, cell("other", "pass", grade=True, locked=True, points=1)])
+    stock(root, GenerateAssignment)
+    folder = shutil.copytree(root / "release/ps1", root / "submitted/ada/ps1")
+    (folder / "timestamp.txt").write_text("2026-10-12 15:00:00 +0200", encoding="utf-8")
+    ds101(root, "grade", "ps1")
+    expected, graded = str(3 * len(notebooks) - 2), files(root / "autograded")
+    stock(root, Autograde)
+    assert (exported(), files(root / "autograded")) == (expected, graded)
+
+    stock(root, partial(Autograde, force=True))
+    assert exported() == "held"
+    assert "nbgrader has graded it again" in ds101(root, "export").stderr
+    with monkeypatch.context() as earlier:  # An upgrade holds no grade.
+        earlier.setattr("autograder.grading.gradebook.database.release_number", lambda _: (2, 0, 0))
+        assert exported() != "held"
+    assert "1 graded now" in ds101(root, "grade", "ps1").output
+    assert exported() == expected
 
 
 @pytest.mark.subprocess
@@ -198,13 +218,10 @@ def test_a_course_needs_no_configuration_and_ignores_that_of_a_parent_folder(tmp
 
 def test_the_configuration_may_be_the_users_own(tmp_path, user_configuration):
     root = small_course(tmp_path / "course", source="masters")
-    user_configuration.write_text(
-        "c.CourseDirectory.source_directory = 'masters'\nc.Ds101.workers = 5\n", encoding="utf-8"
-    )
+    settings = "c.CourseDirectory.source_directory = 'masters'\nc.Ds101.workers = 5\n"
+    user_configuration.write_text(settings, encoding="utf-8")
     assert (open_course(root).labs(), open_course(root).workers) == (["ps1"], 5)
-    user_configuration.write_text(
-        f"{user_configuration.read_text(encoding='utf-8')}c.CourseDirectory.root = {str(root)!r}", encoding="utf-8"
-    )
+    user_configuration.write_text(f"{settings}c.CourseDirectory.root = {str(root)!r}", encoding="utf-8")
     assert open_course(tmp_path).root == root
 
 

@@ -5,35 +5,31 @@ import re
 import shutil
 import subprocess
 import sys
-from contextlib import nullcontext
 from dataclasses import replace
 
 import nbformat
 import pytest
+from course_folders import ds101, grading_without_workers
 from grading_course import LAB, make_course, recorded, run, submit
 from nbformat import v4
 from nbgrader.api import Gradebook
 from nbgrader.utils import compute_checksum
-from nbgrader_assignments import cell, nbgrader, write
+from nbgrader_assignments import cell, generate, nbgrader, write
 from paths import ROOT
-from rich.console import Console
-from typer.testing import CliRunner
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import close_judge_process
 from autograder.gradescope.__main__ import grade_submission
 from autograder.gradescope.archive import archive_files
 from autograder.gradescope.settings import Visibility
 from autograder.grading.assignments.point_overrides import all_overrides, with_points
 from autograder.grading.assignments.source import open_source
 from autograder.grading.course import CourseError, open_course
-from autograder.grading.grade import Options, grade
 from autograder.grading.lms.export import export
 from autograder.grading.reports.answers import write_answers
 from autograder.grading.submissions.staleness import stale_warnings
 from autograder.jobs import Question
 from autograder.judge.scoring import grade_from_report
 from ds101.checks.result import holds, inconclusive
-from ds101.cli import app
 from ds101.labs.course_points import using_points
 from ds101.labs.specification import find_lab
 from ds101.reports.report import Report
@@ -127,9 +123,9 @@ def test_changing_the_setting_makes_grades_stale_and_changes_the_rubric(course):
     submit(course, "ada")
     run(course)
     course = configured(course, {"lab01": {"frame format": 1, "message size limit": 3}})  # The total is the same.
-    assert "points or cells have changed" in stale_warnings(course)[0]
+    assert "points, cells or checks have changed" in stale_warnings(course)[0]
     course = configured(course, {"lab01": {"frame format": 5, "reflection-limit": 3}})
-    assert "regraded because the lab's points or cells changed: 1" in run(course)[1]
+    assert "regraded because the lab changed: 1" in run(course)[1]
     assert (recorded(course)["ada"].grades["check-encode"].max_points, stale_warnings(course)) == (6, [])
     page = write_answers(course, "lab01", None).read_text(encoding="utf-8")
     assert "reflection-limit (3 points)" in page
@@ -148,18 +144,11 @@ def test_an_inconclusive_property_holds_the_grade_only_if_it_is_worth_points():
 
 @pytest.mark.extended
 @pytest.mark.sandbox
-def test_grade_and_export_use_the_points(bubblewrap, course, monkeypatch):
-    class Workers:
-        def run(self, jobs):
-            return ((prepared, execute(prepared.job)) for prepared in jobs)
-
+def test_grade_and_export_use_the_points(bubblewrap, course):
     add_assignment(course)
     course = configured(course, {"ps1": POINTS})
-    monkeypatch.setattr("autograder.grading.grade.open_workers", lambda *_, **__: nullcontext(Workers()))
-    try:
-        assert grade(course, "ps1", Options(workers=1), execute, Console(quiet=True), lambda _: False)
-    finally:
-        close_judge_process()
+    with grading_without_workers():
+        ds101(course.root, "grade", "ps1", "--jobs", "1")
     assert_graded_with_overrides(course)
     assert ",8.5,12.5," in export(course, "ps1")
 
@@ -169,7 +158,7 @@ def test_grade_and_export_use_the_points(bubblewrap, course, monkeypatch):
 def test_nbgraders_commands_use_the_points_even_if_they_changed_after_generating(bubblewrap, course):
     add_assignment(course)
     configured(course, {"ps1": {"why": 9}})
-    nbgrader(course.root, "generate_assignment", "ps1")
+    generate(course.root, "ps1", no_database=False)
     assert cell_points((course.root / "labs/ps1/ps1.ipynb").read_text(encoding="utf-8"))["why"] == 9
     with Gradebook(course.db_url) as book:
         assert book.find_assignment("ps1").max_score == 15
@@ -198,13 +187,10 @@ def test_a_gradescope_archive_has_the_points_of_its_own_assignment(bubblewrap, c
 
 
 @pytest.mark.subprocess
-def test_check_uses_the_points_and_fails_for_a_broken_property_without_points(course, monkeypatch):
+def test_check_uses_the_points_and_fails_for_a_broken_property_without_points(course):
     configured(course, {"lab01": {"frame format": 7, "message size limit": 0}})
     (course.root / "mine.py").write_text(ENCODE, encoding="utf-8")
-    monkeypatch.chdir(course.root)
-    result = CliRunner().invoke(app, ["check", "lab01", "mine.py"])
-    assert "lab01: 7 of 7 points" in result.output
-    assert result.exit_code == 1
+    assert "lab01: 7 of 7 points" in ds101(course.root, "check", "lab01", "mine.py", status=1).output
     assert find_lab("lab01").property("frame format").points == 3
 
 
@@ -224,9 +210,9 @@ def test_the_bundle_has_the_points_in_its_notebooks_and_in_its_library(course, t
         (bundle / name).parent.mkdir(parents=True, exist_ok=True)
         (bundle / name).write_bytes(content)
     program = (
-        "from pathlib import Path; from ds101.student_copy.progress import _lab\n"
+        "from pathlib import Path; from ds101.student_copy.progress import _part\n"
         "from ds101.checking.points import cell_points\n"
-        f"print(_lab(Path({RELEASED!r}), 'lab01').total, cell_points('check(\"lab01\", encode)'))"
+        f"print(_part('lab01', Path({RELEASED!r})).total, cell_points('check(\"lab01\", encode)'))"
     )
     process = subprocess.run([sys.executable, "-c", program], cwd=bundle, capture_output=True, text=True, check=False)
     assert process.stdout.split() == ["34", "8"], process.stderr

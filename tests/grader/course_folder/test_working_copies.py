@@ -2,12 +2,12 @@
 
 import json
 import shutil
-import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from itertools import count
 from pathlib import Path
 
 import pytest
+from course_folders import git
 
 from autograder.course_folder import built_in_labs
 from autograder.course_folder.built_in_labs import MANIFEST, edited_labs, update_working_copies
@@ -89,10 +89,9 @@ def test_a_working_copy_whose_files_were_deleted_is_restored(root):
 @pytest.mark.needs("git")
 def test_git_sees_a_working_copy_only_after_it_is_edited(root):
     def untracked() -> list[str]:
-        command = ["git", "ls-files", "--others", "--exclude-standard"]
-        return subprocess.run(command, cwd=root, capture_output=True, text=True, check=True).stdout.split()
+        return git(root, "ls-files", "--others", "--exclude-standard").split()
 
-    subprocess.run(["git", "init", "--quiet"], cwd=root, check=True)
+    git(root, "init")
     assert untracked() == []
     write_lab(root, LABS[0], "mine")
     update_working_copies(root)

@@ -13,17 +13,19 @@ from zipfile import ZipFile
 import exam_oracles as oracles
 import pytest
 import typer
+from course_folders import edit
+from paths import ROOT
 from PIL import Image
 from typer.testing import CliRunner
 
 from autograder.exam.command import exam as exam_command
 from autograder.exam.questions import TYPES
 from autograder.exam.variants import ExamError
-from autograder.grading.assignments.release import FOLDERS
+from autograder.grading.assignments.bundle_contents import FOLDERS
+from autograder.grading.course import CourseError
 from autograder.shared_folders import RELEASED_FOLDERS
 from tests.project.compatibility.archives import record_of
 
-ROOT = Path(__file__).parents[3]
 FOLDER = Path("exams")
 QUICK = ("--question", "quorums,availability")
 
@@ -79,7 +81,7 @@ def test_a_students_exam_does_not_change_when_others_join_or_leave():
 @pytest.mark.parametrize(
     ("content", "ids"),
     [
-        ("Name\r\nJosé Núñez\r\nAda King\r\n".encode("cp1252"), ["José Núñez", "Ada King"]),
+        ("Name\r\nJosé Núñez\r\nAda King\r\n".encode("utf-16"), ["José Núñez", "Ada King"]),
         ("Surname;First name;Seat\nNúñez;José;4\nKing;Ada;5\n;;\n".encode("utf-8-sig"), ["José Núñez", "Ada King"]),
         ("Name,SID\nJosé Núñez,007\nJosé Núñez,008\n".encode(), ["007", "008"]),
     ],
@@ -89,6 +91,12 @@ def test_a_list_of_names_is_enough(content, ids):
     run("class.csv", *QUICK)
     assert [re.search(r"Exam ID: <bdi>(.*?)<", article)[1] for article in articles()] == ids
     assert "José Núñez" in articles()[0]
+
+
+def test_a_name_is_not_printed_in_a_guessed_encoding():
+    Path("class.csv").write_bytes("Name\r\nAda King\r\nŁucja Nowak\r\n".encode("cp1250"))
+    with pytest.raises(CourseError, match="line 3: '£ucja Nowak' may be misread"):
+        run("class.csv", *QUICK)
 
 
 def test_the_default_seed_is_random_and_only_the_key_reveals_it():
@@ -120,13 +128,7 @@ def test_the_students_file_contains_no_worked_answer(exported):
         (("--question", "paxos-value"), None, "other questions"),
         ((), lambda record: record.unlink(), "no valid record"),
         ((), lambda record: record.write_bytes(b"\xff{"), "no valid record"),
-        (
-            (),
-            lambda record: record.write_text(
-                record.read_text(encoding="utf-8").replace('"1": "', '"1": "0'), encoding="utf-8"
-            ),
-            "a version of ds101",
-        ),
+        ((), lambda record: edit(record, '"1": "', '"1": "0'), "a version of ds101"),
     ],
 )
 def test_a_different_exam_is_replaced_only_with_force(arguments, damage, message):
@@ -141,14 +143,13 @@ def test_a_different_exam_is_replaced_only_with_force(arguments, damage, message
     assert contents() != before
 
 
-def test_an_edited_exam_is_replaced_only_with_force():
+@pytest.mark.parametrize("options", [(), ("--force",)])
+def test_an_edited_exam_is_set_aside(options):
     run("-n", 2, *QUICK)
+    original = read("exams.html")
     (FOLDER / "exams.html").write_text("mine", encoding="utf-8")
-    with pytest.raises(ExamError, match=r"exams\.html has been changed"):
-        run("-n", 2, *QUICK)
-    assert read("exams.html") == "mine"
-    run("-n", 2, *QUICK, "--force")
-    assert read("exams.html") != "mine"
+    run("-n", 2, *QUICK, *options)
+    assert (read("exams.html"), read("exams-old1.html")) == (original, "mine")
 
 
 def test_no_file_of_a_replaced_exam_is_left_beside_the_new_key():
@@ -282,7 +283,7 @@ def test_a_folder_of_the_second_edition_keeps_its_exams_and_key_and_accepts_a_la
 
 def test_a_folder_of_an_unknown_edition_is_refused():
     run("-n", 1, *QUICK)
-    (FOLDER / "seed.json").write_text(read("seed.json").replace('"edition": 3', '"edition": 99'), encoding="utf-8")
+    edit(FOLDER / "seed.json", '"edition": 3', '"edition": 99')
     with pytest.raises(ExamError, match="newer version"):
         run("-n", 1, *QUICK)
 

@@ -1,7 +1,5 @@
 """The autograder archive, unpacked and run in Gradescope's directory layout."""
 
-from __future__ import annotations
-
 import json
 import os
 import zipfile
@@ -27,7 +25,7 @@ from autograder.gradescope.settings import Visibility
 from autograder.grading.assignments.release import leaks
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import CourseError
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.submissions.prepare import prepare
 from autograder.jobs import QuestionGrade, held_for_review
 

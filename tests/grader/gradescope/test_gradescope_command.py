@@ -1,7 +1,5 @@
 """Where `ds101 gradescope` writes its archive, and what it warns about."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 
@@ -21,6 +19,7 @@ def course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write(tmp_path / "source/ps1/problem.ipynb", [cell("test", "assert True", grade=True, points=1)])
     (tmp_path / "nbgrader_config.py").write_text(SETTINGS, encoding="utf-8")
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("autograder.gradescope.archive._code", lambda *_: {})  # Compressing the library takes a second.
 
 
 @pytest.mark.parametrize(

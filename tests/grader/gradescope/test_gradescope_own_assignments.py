@@ -1,21 +1,17 @@
 """An instructor's own assignments on Gradescope: one with only assert cells, and a new lab with an added exercise."""
 
-from __future__ import annotations
-
-import io
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
-import zipfile
-from collections.abc import Mapping
 from pathlib import Path
 
 import nbformat
 import pytest
 from gradescope_container import Container
+from grading_lms import zipped
 from nbgrader_assignments import cell, write
 from paths import ROOT
 
@@ -39,13 +35,6 @@ HIDDEN_TESTS = {
     "warning": "__import__('warnings').warn('harmless' or 'confidential')",
 }
 PASSED = {"data", "positive", "warning"}
-
-
-def zipped(files: Mapping[str, bytes]) -> bytes:
-    with zipfile.ZipFile(content := io.BytesIO(), "w") as archive:
-        for name, data in files.items():
-            archive.writestr(name, data)
-    return content.getvalue()
 
 
 @pytest.fixture(scope="module")

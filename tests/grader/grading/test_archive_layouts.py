@@ -1,25 +1,21 @@
 """Blackboard, Gradescope and one folder per student: every file reaches its student or is reported."""
 
-from __future__ import annotations
-
-import io
 import shutil
 from datetime import UTC, datetime
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
-from grading_course import LAB, make_course
-from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, enroll, placed, work
+from grading_course import LAB
+from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, enroll, placed, work, zipped
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from autograder.grading.archive_names import short_number
 from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.archives import collect
 from autograder.grading.lms.blackboard_archives import parse_attempt, parse_receipt
 from autograder.grading.lms.folder_archives import student_folders
 from autograder.grading.lms.roster import import_students
+from autograder.grading.parsing.archive_names import short_number
 
 pytestmark = pytest.mark.grading
 CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\ntom,Tom,Reyes,tom@example.edu\nben,Ben,Kim,\n"
@@ -29,11 +25,6 @@ GRADE_CENTER = """"Last Name"\t"First Name"\t"Username"\t"Student ID"\t"Last Acc
 "Lee_PreviewUser"\t"Ann"\t"alee_previewuser"\t""\t""\t"Yes"\t""
 """
 IDA, TOM = ("Ida Vogl", "IDA@example.edu"), ("Tom Reyes", "tom@example.edu")
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 def receipt(name: str, date: str, files: dict[str, str], comment: str = "") -> str:
@@ -74,7 +65,7 @@ def test_the_last_blackboard_attempt_counts(course: Course) -> None:
         course, attempt("i_vogl", 12, 3) | attempt("i_vogl", 11, 1) | attempt("vogl", 12, 2, "a.ipynb")
     )
     assert outcome.complete
-    assert "earlier attempt of 2026-10-11" in outcome[0]
+    assert len(list(course.folder("submitted").glob(f".replaced/i_vogl/*/{LAB}/{NOTEBOOK}"))) == 1
     (course.root / "gc.xls").write_text(GRADE_CENTER, encoding="utf-16")
     assert import_students(course, course.root / "gc.xls")[0] == "2 students, 2 new."
     assert not collect_files(course, attempt("i_vogl", 11, 1)).complete
@@ -101,13 +92,11 @@ def test_gradescope_groups_resubmissions_and_unknown_members(course: Course) -> 
 @pytest.mark.parametrize("form", ["folder", "zip", "gztar", "zip in a zip"])
 def test_one_folder_per_student_is_collected(course: Course, tmp_path: Path, form: str) -> None:
     enroll(course, CLASS)
-    with ZipFile(zipped := io.BytesIO(), "w") as archive:
-        archive.writestr(f"work/{NOTEBOOK}", work(3))
     for name, content in {
         "all/lab1/IDA/lab01_2026_10_12.ipynb": work(1),
         "all/lab1/IDA/submission_metadata.yml": b"",
         f"all/lab1/Tom Reyes/{LAB}/{NOTEBOOK}": work(2),
-        "all/lab1/ben.zip": zipped.getvalue(),
+        "all/lab1/ben.zip": zipped({f"work/{NOTEBOOK}": work(3)}),
         f"all/lab1/stranger/{NOTEBOOK}": work(4),
         "all/lab1/lost.ipynb": work(0),
         "__MACOSX/all/._lab1": b"",

@@ -13,7 +13,7 @@ from nbgrader.api import Gradebook
 from nbgrader_assignments import cell, nbgrader, write
 from rich.console import Console
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.grading.assignments.questions import questions_of
 from autograder.grading.assignments.source import open_source
 from autograder.grading.course import CourseError, open_course, short_name
@@ -24,13 +24,7 @@ from autograder.grading.submissions.staleness import stale_warnings
 from autograder.grading.submissions.submission_files import submissions
 from autograder.jobs import Job, Limits
 
-pytestmark = [
-    pytest.mark.grading,
-    pytest.mark.extended,
-    pytest.mark.sandbox,
-    pytest.mark.needs("bubblewrap"),
-    pytest.mark.timeout(600),
-]
+pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
 NAME, NOTEBOOK = "ps-1", "problem 1"
 SETTINGS = "\nc.IgnorePattern.enabled = True\nc.IgnorePattern.pattern = 'harmless'\n"
 HIDDEN = "### BEGIN HIDDEN TESTS\n{}\n### END HIDDEN TESTS"
@@ -94,12 +88,6 @@ class SandboxWorkers:
         return ((prepared, execute(prepared.job)) for prepared in jobs)
 
 
-@pytest.fixture(autouse=True, scope="module")
-def _close_the_judge():
-    yield
-    close_judge_process()
-
-
 def run(course, name=NAME, **options):
     out = Console(width=500, file=io.StringIO())
     with patch("autograder.grading.grade.open_workers", lambda *_, **__: nullcontext(SandboxWorkers())):
@@ -149,6 +137,11 @@ def test_the_scores_equal_those_of_nbgrader(course, tmp_path):
 
 
 def test_the_feedback_explains_each_score_without_the_hidden_tests(course):
+    with Gradebook(course.db_url) as book:  # The feedback has no reports while the grade is held.
+        for row in book.find_submission_notebook(NOTEBOOK, NAME, "ada").grades:
+            if row.needs_manual_grade:
+                row.manual_score, row.needs_manual_grade = 0, False
+        book.db.commit()
     assert feedback(course, NAME, Console(file=io.StringIO()))
     page = (course.folder("feedback") / "ada" / NAME / f"{NOTEBOOK}.html").read_text(encoding="utf-8")
     for expected in ("the test raised AssertionError", "AssertionError: large", "returned 1 as its score", "ordinary"):

@@ -8,7 +8,7 @@ from nbformat import from_dict, v4
 from nbgrader_assignments import cell, write
 from paths import ROOT
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.gradescope.__main__ import _attempts
 from autograder.grading.assignments.source import open_source
 from autograder.grading.course import open_course
@@ -52,12 +52,6 @@ CASES = {
     "in_test_cell": ({"test": f"{RIGHT}\nassert NAME(3) == 2"}, "There is code for this task"),
     "second_version": ({"task": WRONG, "below": RIGHT}, "There is code for this task"),
 }
-
-
-@pytest.fixture(autouse=True, scope="module")
-def _close_the_judge():
-    yield
-    close_judge_process()
 
 
 def prepared_for(root, cells, edit, files=()):

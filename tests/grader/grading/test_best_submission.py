@@ -4,8 +4,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from grading_course import LAB, make_course, scores
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed
+from grading_course import LAB, make_course, scores, use_formgrader
+from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, placed
 from nbgrader.api import Gradebook
 
 from autograder.grading.course import Course, CourseError
@@ -14,10 +14,6 @@ from autograder.grading.lms.archives import collect
 pytestmark = pytest.mark.grading
 CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\nben,Ben,Kim,\n"
 DEADLINES = "lab,student,due,timezone,percent_per_day\nlab01,,2020-10-12 23:59,UTC,10\n"
-WORKSHEET = (
-    'Identifier,Full name,Email address,Grade,Maximum grade,"Last modified (submission)"\n'
-    'Participant 803,Ida Vogl,ida@example.edu,,36.00,"{} October 2020, 9:00 AM"\n'
-)
 
 
 @pytest.fixture
@@ -46,32 +42,10 @@ def graded_notebook(course: Course) -> str:
     return (course.folder("autograded") / "ida" / LAB / NOTEBOOK).read_text(encoding="utf-8")
 
 
-def enter_points(course: Course, cell: str, points: float) -> None:
-    with Gradebook(course.db_url) as book:
-        entry = book.find_grade(cell, LAB, LAB, "ida")
-        entry.manual_score, entry.needs_manual_grade = points, False
-        book.db.commit()
-
-
-@pytest.mark.parametrize(("rule", "expected", "score"), [("best", "3", 3), ("latest", "2.8", 4)])
-def test_a_late_fix_costs_points_only_if_the_latest_counts(
-    course: Course, rule: str, expected: str, score: int
-) -> None:
-    course.config.Ds101.submission = rule
-    collect_files(course, {attempt(11): 3})
-    grade(course)
-    collect_files(course, {attempt(15): 4})
-    assert final(course) == "held"
-    grade(course)
-    assert final(course) == expected
-    assert f"SCORE = {score}" in graded_notebook(course)
-    assert placed(course) == {"ida": 4}
-
-
 def test_a_losing_resubmission_leaves_the_graders_entries_alone(course: Course) -> None:
     collect_files(course, {attempt(11): 3})
     grade(course)
-    enter_points(course, "reflection-limit", 1)
+    use_formgrader(course, "ida", "reflection-limit", 1)
     before = scores(course)
     for _ in range(2):
         collect_files(course, {attempt(11): 3, attempt(15): 4, attempt(16): 2})
@@ -97,6 +71,22 @@ def test_an_extension_or_another_setting_holds_the_grade_until_the_other_version
     assert "SCORE = 4" in graded_notebook(course)
 
 
+def test_an_older_archive_adds_its_attempt_without_replacing_the_latest(course: Course) -> None:
+    collect_files(course, {attempt(12): 2})
+    assert "is only an earlier version" in collect_files(course, {attempt(10): 4})[0]
+    grade(course)
+    assert (placed(course), final(course)) == ({"ida": 2}, "4")
+
+
+def test_an_earlier_version_follows_a_change_of_the_time_zone(course: Course) -> None:
+    collect_files(course, {attempt(12): 4, attempt(15): 2})
+    grade(course)
+    (course.root / "deadlines.csv").write_text(DEADLINES.replace("23:59,UTC", "10:00,Asia/Tokyo"), encoding="utf-8")
+    assert final(course) == "held"
+    grade(course)
+    assert final(course) == "4"
+
+
 def test_a_late_canvas_upload_needs_a_time_only_if_it_may_be_the_best(course: Course) -> None:
     collect_files(course, {f"voglida_5001_900_{NOTEBOOK}": 3}, "5001=ida")
     grade(course)
@@ -109,25 +99,6 @@ def test_a_late_canvas_upload_needs_a_time_only_if_it_may_be_the_best(course: Co
     (course.folder("submitted") / "ida" / LAB / "timestamp.txt").write_text("2020-10-15 09:00 UTC", encoding="utf-8")
     grade(course)
     assert final(course) == "3"
-
-
-@pytest.mark.parametrize("is_worksheet_first", [False, True])
-def test_each_moodle_version_keeps_its_own_time(course: Course, is_worksheet_first: bool) -> None:
-    for day, score in ((11, 3), (15, 4)):
-        if is_worksheet_first:
-            enroll(course, WORKSHEET.format(day), LAB)
-        collect_files(course, {moodle("Ida Vogl", 803): score})
-        enroll(course, WORKSHEET.format(day), LAB)
-        grade(course)
-        assert final(course) == "3"
-
-
-def test_a_moodle_resubmission_does_not_inherit_the_time_in_an_old_worksheet(course: Course) -> None:
-    collect_files(course, {moodle("Ida Vogl", 803): 3})
-    enroll(course, WORKSHEET.format(11), LAB)
-    collect_files(course, {moodle("Ida Vogl", 803): 4})
-    grade(course)
-    assert final(course) == "held"
 
 
 def test_earlier_versions_follow_their_owner_and_discarded_ones_never_count(course: Course) -> None:
@@ -143,17 +114,19 @@ def test_earlier_versions_follow_their_owner_and_discarded_ones_never_count(cour
     assert final(course, "ben") == "2"
 
 
-def test_a_version_that_cannot_be_run_is_held_until_a_grader_has_decided_it(course: Course) -> None:
-    collect_files(course, {attempt(10): 3, attempt(11): b"damaged"})
+def test_each_version_is_ranked_with_the_decisions_about_it_even_after_a_regrade(course: Course) -> None:
+    collect_files(course, {attempt(11): 3})
     grade(course)
-    assert final(course) == "held"
+    use_formgrader(course, "ida", "check-encode", 4)
+    collect_files(course, {attempt(11): 3, attempt(15): b"damaged"})
+    assert "1 submission, 1 graded now." in grade(course)
     for (_, cell), (_, _, is_waiting) in scores(course).items():
         if is_waiting:
-            enter_points(course, cell, 0)
-    assert final(course) == "held"
+            use_formgrader(course, "ida", cell, 0)
     grade(course)
-    assert "SCORE = 3" in graded_notebook(course)
-    assert 0 in {manual for _, manual, _ in scores(course).values()}
+    assert final(course) == "4"
+    grade(course, force=True)
+    assert final(course) == "4"
 
 
 def test_an_unknown_rule_is_refused_before_anything_is_collected(course: Course) -> None:

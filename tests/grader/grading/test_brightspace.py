@@ -1,12 +1,9 @@
 """Brightspace's class list, archive and grade file."""
 
-from __future__ import annotations
-
 from datetime import datetime
-from pathlib import Path
 
 import pytest
-from grading_course import LAB, make_course
+from grading_course import LAB
 from grading_lms import NOTEBOOK, collect_files, enroll, exported, grade, placed
 from hypothesis import given
 from hypothesis import strategies as st
@@ -28,11 +25,6 @@ GRADEBOOK = f"""\ufeffOrgDefinedId,Username,Last Name,First Name,Email,{COLUMN},
 #010,#bkim1,Kim,Ben,,,#
 #011,#bkim2,Kim,Ben,,Exempt,#
 """
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 def attempt(number: int, name: str, time: str = "Oct 12, 2026 1105 PM", file: str = f"/{NOTEBOOK}") -> str:
@@ -82,12 +74,6 @@ def test_a_site_may_show_names_in_another_form(course: Course, names: tuple[str,
     enroll(course, GRADEBOOK)
     assert collect_files(course, {attempt(score, name): score for score, name in enumerate(names)}).complete
     assert placed(course) == {"ivogl": 0, "jmueller": 1}
-
-
-def test_an_identical_attempt_keeps_the_earlier_time(course: Course) -> None:
-    collect_files(course, {attempt(1, "Ida Vogl", f"Oct {day}, 2026 900 AM"): 1 for day in (9, 14)})
-    timestamp = course.folder("submitted") / "Ida Vogl" / LAB / "timestamp.txt"
-    assert timestamp.read_text(encoding="utf-8") == "2026-10-09 09:00:00 UTC\n"
 
 
 def test_the_last_attempt_of_any_member_counts_for_a_group(course: Course) -> None:

@@ -3,13 +3,22 @@
 import io
 from collections.abc import Callable
 from dataclasses import replace
-from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, calls, make_course, recorded, released, run, scores, submit
+from grading_course import (
+    LAB,
+    SavedCourses,
+    calls,
+    feedback_page,
+    recorded,
+    released,
+    run,
+    scores,
+    submit,
+    use_formgrader,
+)
 from nbformat import NotebookNode
-from nbgrader.api import Gradebook
 from nbgrader_assignments import cell as nbgrader_cell
 from rich.console import Console
 
@@ -31,20 +40,18 @@ MANUAL = {"check-encode": 3.5, "reflection-silence": 1.0, "reflection-limit": 2.
 
 
 @pytest.fixture
-def course(tmp_path: Path) -> Course:
-    """Return a course in which ada has automatic grades, manual grades and a comment."""
-    course = make_course(tmp_path / "course")
+def course(saved_courses: SavedCourses) -> Course:
+    return saved_courses.restore(grade_ada)
+
+
+def grade_ada(course: Course) -> None:
+    """Give ada automatic grades, manual grades and a comment."""
     notebook = released()
     cell(notebook, "reflection-limit").source = "A header can lie."
     submit(course, "ada", notebook=notebook)
     run(course)
-    with Gradebook(course.db_url) as book:
-        for name, points in MANUAL.items():
-            grade = book.find_grade(name, LAB, LAB, "ada")
-            grade.manual_score, grade.needs_manual_grade = points, False
-        book.find_comment("reflection-limit", LAB, LAB, "ada").manual_comment = "Well said."
-        book.db.commit()
-    return course
+    for name, points in MANUAL.items():
+        use_formgrader(course, "ada", name, points, "Well said." if name == "reflection-limit" else "")
 
 
 def cell(notebook: NotebookNode, name: str) -> NotebookNode:
@@ -66,11 +73,6 @@ def manual(course: Course) -> dict[str, float]:
     return {name: points for (_, name), (_, points, _) in scores(course).items() if points is not None}
 
 
-def feedback_page(course: Course) -> str:
-    assert feedback(course, "lab01", Console(quiet=True))
-    return (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
-
-
 def add_points(monkeypatch: pytest.MonkeyPatch, *extra: int) -> None:
     """Add points to the first properties of `encode`."""
     encode = [item for item in specification.find_lab("lab01").properties if item.needs == ("encode",)]
@@ -87,8 +89,8 @@ def test_changed_points_must_match_the_properties_and_trigger_a_regrade(course, 
         run(course)
     assert "may be stale" in stale_warnings(course)[0]
     add_points(monkeypatch, 2)
-    assert "points or cells have changed. Run `ds101 grade lab01`." in stale_warnings(course)[0]
-    assert "Submissions regraded because the lab's points or cells changed: 1." in run(course)[1]
+    assert "points, cells or checks have changed. Run `ds101 grade lab01`." in stale_warnings(course)[0]
+    assert "Submissions regraded because the lab changed: 1." in run(course)[1]
     assert (recorded(course)["ada"].grades["check-encode"].max_points, stale_warnings(course)) == (6, [])
     assert (manual(course), scores(course)["ada", "check-encode"][2]) == (MANUAL, True)
 
@@ -101,7 +103,7 @@ def test_moving_points_between_properties_triggers_a_regrade(course, monkeypatch
 
 def test_changing_a_written_answers_points_flags_it_without_a_rerun(course) -> None:
     configure(course, "reflection-limit", points=5)
-    assert "points or cells have changed" in stale_warnings(course)[0]
+    assert "points, cells or checks have changed" in stale_warnings(course)[0]
     assert "The points of reflection-limit changed from 2 to 5." in run(course)[1]
     assert (scores(course)["ada", "reflection-limit"], calls(course)) == ((None, 2.0, True), 1)
 
@@ -112,7 +114,7 @@ def test_changed_checks_are_flagged_everywhere_and_regraded(course) -> None:
     feedback(course, "lab01", out)
     for text in (out.export_text(), write_report(course, "lab01", None).read_text(encoding="utf-8")):
         assert "checks have changed. Run `ds101 grade lab01`." in text
-    assert "Submissions regraded because the lab's checks changed: 1." in run(course)[1]
+    assert "Submissions regraded because the lab changed: 1." in run(course)[1]
     assert calls(course) == 2
     assert (stale_warnings(course), manual(course)) == ([], MANUAL)
 
@@ -144,7 +146,7 @@ def test_a_grade_from_an_earlier_release_is_current_only_at_the_same_version(cou
             session.execute(table.update().values(checks="0123456789abcdef" * 4))
     assert stale_warnings(course) == []
     monkeypatch.setitem(VERSIONS, "lab01", VERSIONS["lab01"] + 1)
-    assert "another version of the checks" in stale_warnings(course)[0]
+    assert "an upgrade has changed the lab or its checks" in stale_warnings(course)[0]
 
 
 def test_a_larger_size_counts_as_a_changed_check_and_a_regrade_uses_it(course) -> None:
@@ -186,12 +188,12 @@ def test_a_format_1_gradebook_keeps_its_grades_and_stale_points_are_detected(cou
         for table in ("ds101_mark_versions", "ds101_grade_releases", "ds101_removed_cells"):
             session.connection().exec_driver_sql(f"DROP TABLE {table}")
     before = scores(course)
-    assert "they come from older checks" in run(course)[1]
+    assert "an upgrade has changed the lab or its checks" in run(course)[1]
     assert (scores(course), calls(course)) == (before, 1)
     old = recorded(course)["ada"]
     with source.open_source(course, LAB) as lab:
         verdicts = tuple((title, "holds") for title in lab.weights["check-encode"])
-        for points, expected in ((4, Stale.OLDER), (3, Stale.EDITED_AND_OLDER)):
+        for points, expected in ((4, Stale.UPGRADE), (3, Stale.EDIT_AND_UPGRADE)):
             grade = replace(old.grades["check-encode"], verdicts=verdicts, points=points)
             assert lab_change(lab, replace(old, grades=old.grades | {"check-encode": grade})) is expected
 

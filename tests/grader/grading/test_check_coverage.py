@@ -84,16 +84,14 @@ def test_the_build_and_the_doctor_fail_if_a_property_of_an_instructors_lab_is_un
     root = tmp_path / "course"
 
     def run(*arguments):
-        # An instructor's specification stays imported, so each command needs a process of its own.
+        # An instructor's specification stays imported, so a command that loads it needs a process of its own.
         path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
         command = [sys.executable, "-m", "ds101", *arguments]
         environment = os.environ | {"PATH": path}
         return subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
 
     ds101(tmp_path, "init", root)
-    assert run("new-lab", "ticket-office").returncode == 0
-    assert run("notebooks").returncode == 0
-
+    ds101(root, "new-lab", "ticket-office")
     specification = root / "my-labs/specifications/lab50"
     edit(specification / "lab.py", '("Office",)', '("Office", "Kiosk")')
     with (specification / "properties.py").open("a", encoding="utf-8") as file:

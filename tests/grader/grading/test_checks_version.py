@@ -6,9 +6,8 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, ROOT, calls, make_course, recorded, released, run, scores, submit
+from grading_course import LAB, ROOT, calls, feedback_page, make_course, recorded, released, run, scores, submit
 from nbformat import NotebookNode
-from rich.console import Console
 
 from autograder.builder.build import _convert
 from autograder.builder.convert import as_text
@@ -18,7 +17,6 @@ from autograder.grading.course import Course
 from autograder.grading.gradebook.database import GRADES, open_gradebook
 from autograder.grading.gradebook.database import VERSIONS as FINGERPRINTS
 from autograder.grading.lms.export import export
-from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.report import write_report
 from autograder.grading.submissions.saved_run import notebook_version
 from autograder.grading.submissions.staleness import stale_warnings
@@ -83,8 +81,7 @@ def test_the_versions_are_stored_and_shown(course) -> None:
     assert warnings_in(run(course)[1]) == []
     grades = recorded(course)["ada"].grades.values()
     assert {(grade.checks_version, grade.ds101_version) for grade in grades} == {(2, __version__)}
-    assert feedback(course, "lab01", Console(quiet=True))
-    page = (course.root / "feedback/ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
+    page = feedback_page(course)
     assert page.count(f"Graded with version 2 of the checks (ds101 {__version__}).") == len(grades)
     assert "Graded with version 2 of the checks" in write_report(course, "lab01", None).read_text(encoding="utf-8")
     assert "checks_version" not in export(course)
@@ -116,7 +113,7 @@ def test_a_lab_at_its_first_version_needs_no_record(course, monkeypatch) -> None
 @pytest.mark.extended
 def test_resuming_keeps_older_grades_and_warns_when_versions_are_mixed(upgraded) -> None:
     (warning,) = warnings_in(run(upgraded)[1])
-    assert "for ada: they come from another version of the checks" in warning
+    assert "for ada: an upgrade has changed the lab or its checks" in warning
     submit(upgraded, "bob", notebook=notebook_at(2))
     (warning,) = warnings_in(run(upgraded)[1])
     assert "mixes grades from different versions of the checks: version 1 for ada; version 2 for bob." in warning

@@ -1,14 +1,12 @@
 """`collect` accounts for every file, and no submission or submission time is lost on the way to the export."""
 
 from contextlib import suppress
-from io import BytesIO
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
 import typer
-from grading_course import LAB, make_course, released
-from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
+from grading_course import LAB, released
+from grading_lms import NOTEBOOK, collect_files, column, exported, grade, moodle, placed, work, zipped
 from nbformat import writes
 
 from autograder import commands
@@ -22,19 +20,6 @@ from ds101.checking.saved_counterexamples import FOLDER
 pytestmark = pytest.mark.grading
 DEADLINES = "lab,due,percent_per_day\nlab01,2020-10-12 12:00 UTC,50\n"
 LATE, EARLY = "2020-10-13 10:00:00 UTC", "2020-10-01 10:00:00 UTC"
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
-
-
-def zipped(files: dict[str, bytes]) -> bytes:
-    content = BytesIO()
-    with ZipFile(content, "w") as archive:
-        for name, data in files.items():
-            archive.writestr(name, data)
-    return content.getvalue()
 
 
 @pytest.mark.extended
@@ -186,22 +171,6 @@ def test_the_timestamp_is_found_wherever_the_notebook_is(
     assert (submitted.notebook, submitted.timestamp) == (b"{}", expected)
 
 
-@pytest.mark.extended
-def test_a_late_canvas_submission_is_held_until_its_time_is_known(course: Course) -> None:
-    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
-    enroll(course, CANVAS_GRADEBOOK)
-    files = {f"voglida_LATE_5001_1_{NOTEBOOK}": 4}
-    collect_files(course, files)
-    grade(course)
-    outcome = Outcome()
-    assert exported(course, "canvas", outcome) == []
-    assert "ivogl. Canvas marked the submission late" in outcome[0]
-    (course.root / "submitted/ivogl" / LAB / "timestamp.txt").write_text(LATE, encoding="utf-8")
-    collect_files(course, files)
-    grade(course)
-    assert column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"] == "2"
-
-
 @pytest.mark.in_ci("feedback", "export-]")  # One command names a lab, and the other covers all labs.
 @pytest.mark.extended
 @pytest.mark.parametrize(
@@ -218,12 +187,12 @@ def test_commands_warn_while_a_late_penalty_cannot_be_computed(
     monkeypatch.chdir(course.root)
     collect_files(course, {f"voglida_LATE_5001_1_{NOTEBOOK}": 4, f"reyestom_5002_2_{NOTEBOOK}": 4})
     grade(course)
-    assert "late penalty" not in warnings()
+    assert "is held" not in warnings()
     Path("deadlines.csv").write_text(DEADLINES, encoding="utf-8")
-    assert f"the late penalty is missing in {LAB} for voglida, because" in warnings()
+    assert f"the grade of voglida in {LAB} is held. Canvas marked the submission late" in warnings()
     Path("submitted/voglida", LAB, "timestamp.txt").write_text("2026-10-13 10:00 UTC", encoding="utf-8")
     grade(course)
-    assert "late penalty" not in warnings()
+    assert "is held" not in warnings()
 
 
 def test_saved_counterexamples_are_not_part_of_a_submission(course: Course) -> None:

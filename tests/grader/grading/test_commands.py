@@ -36,7 +36,7 @@ def ds101(command: str) -> str:
     ],
 )
 def test_grade_accepts_long_and_short_flags(flags: str, expected: Options, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("autograder.grading.grade.grade", grade := Mock(return_value=True))
+    monkeypatch.setattr("autograder.commands.grade_lab", grade := Mock(return_value=True))
     ds101(f"grade lab01 {flags}")
     assert grade.call_args.args[2] == expected
 
@@ -44,7 +44,7 @@ def test_grade_accepts_long_and_short_flags(flags: str, expected: Options, monke
 @pytest.mark.usefixtures("course")
 @pytest.mark.parametrize("output", ["--output", "-o"])
 def test_export_accepts_long_and_short_flags(output: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("autograder.grading.lms.export.export", lambda course, lab, system, outcome, **_: system)
+    monkeypatch.setattr("autograder.commands.export_grades", lambda course, lab, system, outcome, **_: system)
     assert "Wrote grades.csv" in ds101(f"export lab01 {output} grades.csv --format canvas")
     assert Path("grades.csv").read_text(encoding="utf-8") == "canvas"
 
@@ -55,7 +55,7 @@ def test_export_accepts_long_and_short_flags(output: str, monkeypatch: pytest.Mo
 def test_report_and_answers_accept_long_and_short_flags(
     command: str, output: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(f"autograder.grading.reports.{command}.write_{command}", lambda course, lab, path, *_: path)
+    monkeypatch.setattr(f"autograder.commands.write_{command}", lambda course, lab, path, *_: path)
     assert ds101(f"{command} lab01 {output} page.html") == "Wrote page.html\n"
 
 

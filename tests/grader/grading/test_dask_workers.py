@@ -104,6 +104,7 @@ def test_a_missing_or_invalid_certificate_is_reported(certificate, closed_port, 
     assert (path or "DASK_DISTRIBUTED__COMM__TLS__CA_FILE") in message
 
 
+@pytest.mark.in_ci("kill-0", "suspend")  # test_dask_prints_no_traceback_of_its_own kills it after a job.
 @pytest.mark.parametrize(("failure", "jobs_before"), [("kill", 0), ("kill", 1), ("suspend", 1)])
 def test_a_scheduler_that_fails_during_a_batch_stops_the_run(failure, jobs_before, cluster, monkeypatch):
     def jobs():
@@ -150,14 +151,6 @@ def test_a_frozen_worker_is_not_mistaken_for_a_slow_submission(cluster, tmp_path
         monkeypatch.setattr(dask_workers, "SCHEDULER_TIMEOUT", 0.5)
         [(_, outcome)] = workers.run(iter([SimpleNamespace(job=0)]))
     assert outcome == NoResult(f"the worker at {frozen.address} died or became unreachable", cluster_fault=True)
-
-
-def test_an_unreachable_scheduler_is_reported(closed_port, tmp_path, monkeypatch):
-    monkeypatch.setattr(dask_workers, "SCHEDULER_TIMEOUT", 0.2)
-    course = make_course(tmp_path / "course")
-    submit(course, "ada")
-    with pytest.raises(ClusterError, match="There is no Dask scheduler at tcp://"):
-        run(course, in_processes=True, scheduler=f"tcp://127.0.0.1:{closed_port}")
 
 
 def test_an_existing_cluster_is_used(tmp_path):

@@ -8,9 +8,12 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import Any
+from unittest.mock import patch
 
 import pytest
-from grading_course import LAB, make_course
+from course_folders import ds101
+from grading_course import LAB, SavedCourses
 from grading_lms import CANVAS_GRADEBOOK, MOODLE_GRADEBOOK, NOTEBOOK, WORKSHEET, collect_files, enroll, grade
 from nbgrader.api import Gradebook, SubmittedAssignment
 from typer.testing import CliRunner
@@ -18,6 +21,7 @@ from typer.testing import CliRunner
 from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.class_lists import read_class_list
 from autograder.grading.lms.export import export
+from autograder.grading.lms.nbgrader_export import FinalGradesPlugin
 from autograder.grading.lms.placement import Outcome
 from ds101.cli import app
 
@@ -46,25 +50,15 @@ Participant 3,Ben Kim,ben@example.edu,88,"72,00",-
 """
 
 
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
-
-
-def finish_reviews(course: Course, *students: str) -> None:
-    with Gradebook(course.db_url) as book:
-        for student in students:
-            for cell in book.find_submission(LAB, student).notebooks[0].grades:
-                cell.needs_manual_grade = False
-        book.db.commit()
-
-
-def graded_class(course: Course, table: str) -> None:
+def grade_class(course: Course, table: str) -> None:
     """Import a class, give Ida a final 3 of 36 points, and leave Tom's submission ungraded."""
     enroll(course, table, LAB)
     collect_files(course, {f"ida/{NOTEBOOK}": 3})
     grade(course)
-    finish_reviews(course, "ida")
+    with Gradebook(course.db_url) as book:
+        for cell in book.find_submission(LAB, "ida").notebooks[0].grades:
+            cell.needs_manual_grade = False
+        book.db.commit()
     shutil.copytree(course.folder("submitted") / "ida", course.folder("submitted") / "tom")
 
 
@@ -84,9 +78,9 @@ def rows(text: str) -> list[list[str]]:
     ids=["canvas", "moodle", "worksheet", "blackboard", "brightspace"],
 )
 def test_a_file_for_an_lms_has_only_final_grades_on_its_scale(
-    course: Course, system: str, table: str, row: str
+    saved_courses: SavedCourses, system: str, table: str, row: str
 ) -> None:
-    graded_class(course, table)
+    course = saved_courses.restore(grade_class, table)
     assert export(course, "lab01", system, outcome := Outcome()).splitlines()[1:] == [row.format(6)]
     assert outcome.complete
     assert f"Held for review in {LAB}, and not exported: tom." in "".join(outcome)
@@ -95,8 +89,8 @@ def test_a_file_for_an_lms_has_only_final_grades_on_its_scale(
         assert export(course, "lab01", system, **options).splitlines()[1:] == [row.format(points)]
 
 
-def test_a_file_of_several_labs_has_no_empty_grade_and_reports_what_it_lacks(course: Course) -> None:
-    graded_class(course, CANVAS)
+def test_a_file_of_several_labs_has_no_empty_grade_and_reports_what_it_lacks(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, CANVAS)
     other = course.folder("source") / "quiz/quiz.ipynb"
     other.parent.mkdir()
     other.touch()
@@ -114,8 +108,8 @@ def test_a_file_of_several_labs_has_no_empty_grade_and_reports_what_it_lacks(cou
     assert [row[3] for row in rows(export(course, "quiz", "canvas"))] == ["ben", "ida"]
 
 
-def test_the_newest_stated_maximum_counts(course: Course) -> None:
-    graded_class(course, MOODLE)
+def test_the_newest_stated_maximum_counts(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, MOODLE)
     enroll(course, MOODLE.replace("72,00", "12,00").rpartition("Participant 3")[0], LAB)
     assert rows(export(course, "lab01", "moodle"))[0][-1] == "1"
     enroll(course, CANVAS)
@@ -123,12 +117,103 @@ def test_the_newest_stated_maximum_counts(course: Course) -> None:
     assert rows(export(course, "lab01", "canvas"))[0][-1] == "6"
 
 
-def test_an_unknown_maximum_keeps_the_labs_points_and_an_unreadable_one_is_refused(course: Course) -> None:
-    graded_class(course, CANVAS.replace("72.00", "0.00"))
-    assert rows(export(course, "lab01", "canvas", outcome := Outcome()))[0][-1] == "3"
-    assert "are out of 36" in outcome[0]
-    with pytest.raises(CourseError, match="No maximum grade is known"):
-        export(course, "lab01", "canvas", scale=True)
+@pytest.mark.parametrize(
+    ("system", "table", "remedy"),
+    [
+        ("moodle", MOODLE_GRADEBOOK, "Offline grading worksheet"),
+        ("canvas", CANVAS.replace("72.00", "0.00"), "column named after the lab"),
+    ],
+    ids=["moodle", "canvas"],
+)
+def test_a_file_for_an_lms_is_refused_until_its_scale_is_known(
+    saved_courses: SavedCourses, system: str, table: str, remedy: str
+) -> None:
+    course = saved_courses.restore(grade_class, table)
+    with pytest.raises(CourseError, match=f"No maximum grade is known.*{remedy}.*--out-of POINTS or --no-scale"):
+        export(course, "lab01", system)
+    assert "3" in rows(export(course, "lab01", system, scale=False))[0]
+    assert "6" in rows(export(course, "lab01", system, out_of=72))[0]
+
+
+@pytest.mark.parametrize(
+    ("system", "table", "options", "points", "note"),
+    [
+        ("moodle", MOODLE, {}, "72", "Above the maximum of 72 in lab01-framing: ida (74). Moodle rejects"),
+        ("moodle-worksheet", MOODLE, {}, "72", "ida (74). Moodle rejects"),
+        ("moodle", MOODLE, {"out_of": 144}, "144", "ida (148). Moodle rejects"),
+        ("moodle", MOODLE, {"scale": False}, "37", ""),
+        ("moodle", MOODLE_GRADEBOOK, {"scale": False}, "36", "ida (37). Moodle rejects"),
+        ("brightspace", BRIGHTSPACE, {}, "74", 'ida (74). Brightspace lowers such grades unless you select "Can'),
+        ("canvas", CANVAS, {}, "74", ""),
+        ("blackboard", BLACKBOARD, {}, "74", ""),
+    ],
+    ids=range(8),
+)
+def test_extra_credit_above_the_maximum_is_named_unless_the_lms_accepts_it(
+    saved_courses: SavedCourses, system: str, table: str, options: dict[str, Any], points: str, note: str
+) -> None:
+    course = saved_courses.restore(grade_class, table)
+    with Gradebook(course.db_url) as book:
+        book.find_grade("check-encode", LAB, LAB, "ida").extra_credit = 34
+        book.db.commit()
+    outcome = Outcome()
+    assert points in rows(export(course, "lab01", system, outcome, **options))[0]
+    notes = [message for message in outcome if message.startswith("Above the maximum")]
+    assert [note in message for message in notes] == [True] * bool(note)
+    assert ",37,0,37,36,no" in export(course, "lab01")
+
+
+@pytest.mark.parametrize(("system", "table"), [("canvas", CANVAS), ("brightspace", BRIGHTSPACE)], ids=range(2))
+def test_a_lab_without_a_column_keeps_its_points_and_says_which_column_to_create(
+    saved_courses: SavedCourses, system: str, table: str
+) -> None:
+    course = saved_courses.restore(grade_class, table.replace("Lab 1", "Essay").replace(LAB, "Essay"))
+    assert "3" in rows(export(course, "lab01", system, outcome := Outcome()))[0]
+    assert outcome[0] == (
+        f"No column is known for {LAB}. If it has one, rename that to lab01 and import the gradebook again. "
+        "Otherwise, create one out of 36 points, or use --out-of."
+    )
+
+
+@pytest.mark.parametrize(("system", "table"), [("canvas", CANVAS), ("blackboard", BLACKBOARD)], ids=range(2))
+def test_a_renamed_column_still_provides_its_maximum(saved_courses: SavedCourses, system: str, table: str) -> None:
+    course = saved_courses.restore(grade_class, table)
+    enroll(course, table.replace("Lab 1", "Week 2: TCP").replace("72", "144"))
+    text = export(course, "lab01", system)
+    assert "Week 2: TCP" in text
+    assert rows(text)[0][-1] == "12"
+
+
+@pytest.mark.parametrize(
+    ("titles", "title", "cell"),
+    [
+        ("Week 2 (7),Essay (8)", "Week 2 (7)", "EX"),
+        ("Lab 1 (7),Lab 1 (8)", "Lab 1 (7)", "EX"),
+        ("Old lab (7),Lab 1 (8)", "Lab 1 (8)", "12"),
+        ("Essay (17),Quiz (8)", "Lab 1 (7)", "6"),
+        ("Lab 2 (7),Quiz (8)", LAB, "3"),
+    ],
+    ids=["renamed", "duplicated", "replaced", "filtered out", "given to another lab"],
+)
+def test_a_lab_follows_its_column_until_a_name_says_otherwise(
+    saved_courses: SavedCourses, titles: str, title: str, cell: str
+) -> None:
+    course = saved_courses.restore(grade_class, CANVAS)
+    table = CANVAS.replace("Lab 1 (7)", titles).replace("72.00", "72.00,144.00").replace("ida,A,", "ida,A,EX,")
+    with patch.object(Course, "labs", return_value=[LAB, "lab02-calls"]):
+        enroll(course, table)
+    header, ida = csv.reader(io.StringIO(export(course, "lab01", "canvas")))
+    assert (header[-1], ida[-1]) == (title, cell)
+
+
+def test_unscaled_points_are_not_capped_to_a_smaller_maximum(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, MOODLE.replace("72,00", "2,00"))
+    with pytest.raises(CourseError, match=r"more points than its maximum of 2 in Moodle\. Omit --no-scale"):
+        export(course, "lab01", "moodle", scale=False)
+
+
+def test_an_unreadable_maximum_and_contradictory_options_are_refused(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, CANVAS)
     enroll(course, CANVAS.replace("72.00", "many"))
     with pytest.raises(CourseError, match="'many', which cannot be read"):
         export(course, "lab01", "canvas")
@@ -142,10 +227,10 @@ def test_an_unknown_maximum_keeps_the_labs_points_and_an_unreadable_one_is_refus
             export(course, "lab01", **options)
 
 
-def test_blackboard_gets_its_own_column_whatever_the_grading_schema(course: Course) -> None:
-    graded_class(course, BLACKBOARD.replace("Lab 1", "Essay"))
+def test_blackboard_gets_its_own_column_whatever_the_grading_schema(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, BLACKBOARD.replace("Lab 1", "Essay"))
     with pytest.raises(CourseError, match="needs the ID of the column"):
-        export(course, "lab01", "blackboard")
+        export(course, "lab01", "blackboard", scale=False)
     for schema in ("Letter", "Percentage", "Complete/Incomplete", "UCD Scale 2"):
         enroll(course, BLACKBOARD.replace("72 Score", f"100 {schema}"))
         assert export(course, "lab01", "blackboard") == (
@@ -159,23 +244,28 @@ def test_blackboard_gets_its_own_column_whatever_the_grading_schema(course: Cour
         export(course, "lab01", "blackboard")
 
 
-def test_nbgrader_export_has_the_values_and_the_escaping_of_ds101_export(course: Course) -> None:
-    graded_class(course, 'id,last_name\nida,=1+1\ntom,"Reyes, Jr."\nben,Kim\n')
+@pytest.mark.slow
+def test_nbgrader_export_has_the_values_and_the_escaping_of_ds101_export(saved_courses: SavedCourses) -> None:
+    course = saved_courses.restore(grade_class, 'id,last_name\nida,=1+1\ntom,"Reyes, Jr."\nben,Kim\n')
+    path = course.root / "grades.csv"
 
-    def exported(*options: str) -> list[tuple[str, ...]]:
-        command = [sys.executable, "-m", "nbgrader", "export", *options]
-        subprocess.run(command, cwd=course.root, check=True)
-        with (course.root / "grades.csv").open(encoding="utf-8") as file:
+    def exported() -> list[tuple[str, ...]]:
+        with path.open(encoding="utf-8") as file:
             columns = ("student_id", "last_name", "score", "max_score", "needs_person")
             return [tuple(row[column] for column in columns) for row in csv.DictReader(file)]
 
     ida = ("ida", "'=1+1", "3.0", "36.0", "no")
+    FinalGradesPlugin(config=course.config, to=str(path)).export(None)
     assert exported() == [("ben", "Kim", "", "36.0", "no"), ida, ("tom", "Reyes, Jr.", "", "36.0", "yes")]
-    assert exported("--student", "ida", "--assignment", LAB) == [ida]
+    command = [sys.executable, "-m", "nbgrader", "export", "--student", "ida", "--assignment", LAB]
+    subprocess.run(command, cwd=course.root, check=True)
+    assert exported() == [ida]
 
 
-def test_only_the_full_table_in_a_file_has_a_byte_order_mark(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
-    graded_class(course, CANVAS)
+def test_only_the_full_table_in_a_file_has_a_byte_order_mark(
+    saved_courses: SavedCourses, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    course = saved_courses.restore(grade_class, CANVAS)
     monkeypatch.chdir(course.root)
     assert CliRunner().invoke(app, "export lab01").stdout.startswith("student,")
     CliRunner().invoke(app, "export lab01 --output full.csv")
@@ -185,18 +275,19 @@ def test_only_the_full_table_in_a_file_has_a_byte_order_mark(course: Course, mon
     assert Path("canvas.csv").read_bytes().endswith(b",3\n")
 
 
+@pytest.mark.slow
 @pytest.mark.needs("linux")
-def test_a_failed_write_keeps_the_earlier_file(course: Course) -> None:
+def test_a_failed_write_keeps_the_earlier_file(saved_courses: SavedCourses) -> None:
     import resource
 
-    graded_class(course, "id,last_name\nida,Vogl\ntom,Reyes\n")
-    command = [sys.executable, "-m", "ds101", "export", "--output", "grades.csv"]
-    subprocess.run(command, cwd=course.root, check=True)
+    course = saved_courses.restore(grade_class, "id,last_name\nida,Vogl\ntom,Reyes\n")
+    ds101(course.root, "export", "--output", "grades.csv")
     before = (course.root / "grades.csv").read_bytes()
 
     def limit_file_size() -> None:
         resource.setrlimit(resource.RLIMIT_FSIZE, (len(before) // 2,) * 2)
 
+    command = [sys.executable, "-m", "ds101", "export", "--output", "grades.csv"]
     environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "1"}
     result = subprocess.run(
         command, cwd=course.root, env=environment, preexec_fn=limit_file_size, capture_output=True, text=True

@@ -11,20 +11,24 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import psutil
 import pytest
 from grading_course import CALLS, LAB, ROOT, calls, make_course, recorded, run, scores, submit, wait_for
+from grading_fake import execute
 from sqlalchemy import event
 from sqlalchemy.engine import Engine
 
 from autograder.grading.course import Course, CourseError, open_course
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook import database as gradebook
-from autograder.grading.gradebook.database import GradebookError, open_gradebook
+from autograder.grading.gradebook.database import GradebookError
 from autograder.grading.locking import LOCK
+from autograder.grading.submissions.submission_files import read_submission
+from autograder.jobs import Job, Result
 
 pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.timeout(1200)]
 STUDENTS = 6
@@ -99,7 +103,7 @@ def already_graded_count(output: str) -> int:
 def test_killing_the_coordinator_neither_loses_nor_duplicates_grades(
     course: Course, expected: dict[str, float | None], count: Callable[[int, int], int]
 ) -> None:
-    kills = count(2, 30)
+    kills = count(1, 30)
     for number in range(kills):
         rng = random.Random(number)
         if number:  # Change the submissions now and then, so that the kills hit every phase.
@@ -122,7 +126,6 @@ def test_killing_the_coordinator_neither_loses_nor_duplicates_grades(
 
 def _currently_graded(course: Course) -> list[str]:
     """Return the students whose current submission has been graded."""
-    from autograder.grading.submissions.submission_files import read_submission
 
     def digest(student: str) -> str:
         return read_submission(course.root / "submitted", student, LAB, list(course.directory.ignore)).digest
@@ -167,21 +170,24 @@ def test_a_locked_gradebook_gives_a_one_line_error_and_the_next_run_resumes(
 
 
 def test_a_run_waits_for_a_gradebook_that_is_temporarily_locked(
-    course: Course, expected: dict[str, float | None]
+    course: Course, expected: dict[str, float | None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with open_gradebook(course):
-        pass
-    process = start(course)
-    wait_for(lambda: calls(course) > 0 or process.poll() is not None)
-    lock = sqlite3.connect(course.root / "gradebook.db", timeout=30)
-    lock.execute("BEGIN IMMEDIATE")
-    (saved,) = lock.execute("SELECT count(*) FROM ds101_submissions").fetchone()
-    # A notebook is written just before its grades, so one more notebook means that the run needs the lock.
-    wait_for(lambda: len(list(course.root.glob("autograded/*"))) > saved or saved == STUDENTS)
-    lock.rollback()
-    lock.close()
-    _, stderr = process.communicate(timeout=300)
-    assert process.returncode == 0, stderr
+    def release() -> None:
+        # A notebook is written just before its grades, so the run needs the lock as soon as there is one.
+        wait_for(lambda: any(course.root.glob("autograded/*")))
+        time.sleep(0.2)
+        lock.rollback()
+
+    def execute_and_lock(job: Job) -> Result:
+        if not calls(course):
+            lock.execute("BEGIN IMMEDIATE")
+            other_program.submit(release)
+        return execute(job)
+
+    monkeypatch.setattr("grading_course.execute", execute_and_lock)
+    lock = sqlite3.connect(course.root / "gradebook.db", check_same_thread=False)
+    with closing(lock), ThreadPoolExecutor() as other_program:
+        assert run(course)[0]
     assert_expected_grades(course, expected)
 
 

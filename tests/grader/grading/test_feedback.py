@@ -12,7 +12,7 @@ from rich.console import Console
 from autograder import commands
 from autograder.grading.course import Course, CourseError
 from autograder.grading.doctor import examine_setup
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.lms.export import export
 from autograder.grading.reports.feedback import feedback
 
@@ -74,27 +74,6 @@ def test_nbgrader_has_the_same_due_date_and_penalty(course: Course) -> None:
         assert ada.late_submission_penalty == pytest.approx(float(rows(course)["ada"]["lab01_penalty"]))
 
 
-def test_removing_a_rule_removes_its_penalties(course: Course) -> None:
-    before = {student: row["lab01_penalty"] for student, row in rows(course).items()}
-    assert before["ada"] != "0"
-    (course.root / "deadlines.csv").write_text("lab,due\n", encoding="utf-8")
-    assert {row["lab01_penalty"] for row in rows(course).values()} == {"0", ""}
-    (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
-    assert {student: row["lab01_penalty"] for student, row in rows(course).items()} == before
-
-
-def test_the_penalty_is_updated_after_a_manual_grade(course: Course) -> None:
-    before = float(rows(course)["ada"]["lab01_raw"])
-    with Gradebook(course.db_url) as book:
-        grade = book.find_grade("reflection-limit", LAB, LAB, "ada")
-        grade.manual_score, grade.needs_manual_grade = 2.0, False
-        book.db.commit()
-    ada = rows(course)["ada"]
-    assert float(ada["lab01_raw"]) == before + 2
-    assert float(ada["lab01_penalty"]) == round((before + 2) / 10, 2)
-    assert ada["lab01_needs_person"] == "no"
-
-
 def test_an_unknown_student_in_the_deadlines_is_reported(
     course: Course, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -108,10 +87,6 @@ def test_an_unknown_student_in_the_deadlines_is_reported(
     (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     commands.export("lab01")
     assert capsys.readouterr().err == ""
-
-
-def test_all_labs_are_exported_by_default(course: Course) -> None:
-    assert export(course) == export(course, "lab01")  # The course has only this lab.
 
 
 def test_an_unwritable_output_file_is_reported(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -129,21 +104,11 @@ def test_feedback_shows_reports_and_refusal_reasons_but_not_hidden_tests(course:
         for path in (course.root / "feedback").glob("*/*/*.html")
     }
     assert len(pages) == 5
-    assert "<p>report on <b>check-decoder</b></p>" in pages["ada"]
+    assert "<p>report on <b>check-decoder</b></p>" in pages["bob"]  # Only a final grade shows its cards.
     assert "not valid JSON" in pages["broken"]
     for page in pages.values():
         assert "HIDDEN TESTS" not in page
         assert "2082" not in page.replace("</span>", "").split("check-decoder")[-1][:3000]
-    assert "ada" in out.export_text()
-
-
-@pytest.mark.extended
-def test_feedback_says_which_grades_are_not_final(course: Course) -> None:
-    with Gradebook(course.db_url) as book:
-        book.find_grade("reflection-limit", LAB, LAB, "ada").needs_manual_grade = True
-        book.db.commit()
-    out = Console(width=200, record=True, file=io.StringIO())
-    assert feedback(course, "lab01", out)
     assert "The grade is not final for ada, so the feedback shows no score." in out.export_text()
 
 

@@ -9,7 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 import typer
-from grading_course import LAB, make_course, submit
+from grading_course import LAB, submit
 from grading_lms import (
     CANVAS_GRADEBOOK,
     MOODLE_GRADEBOOK,
@@ -26,18 +26,13 @@ from rich.console import Console
 
 from autograder import commands
 from autograder.grading.course import Course, CourseError
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.identity import open_directory
 from autograder.grading.lms.feedback_archive import write_archive
 from autograder.grading.lms.feedback_names import RECIPIENTS
 from autograder.grading.submissions.submission_files import submissions
 
 pytestmark = [pytest.mark.grading, pytest.mark.extended, pytest.mark.timeout(300)]
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 def address(system: str, name: str) -> str:
@@ -212,5 +207,5 @@ def test_invalid_options_are_rejected(course: Course, monkeypatch: pytest.Monkey
         commands.feedback("lab01", "sakai")
     with pytest.raises(CourseError, match=r"ends in \.zip"):
         commands.feedback("lab01", "moodle", Path("gradebook.db"))
-    with pytest.raises(typer.BadParameter, match="require --format"):
-        commands.feedback("lab01", student=["ada"])
+    with pytest.raises(typer.BadParameter, match="requires --format"):
+        commands.feedback("lab01", output=Path("feedback.zip"))

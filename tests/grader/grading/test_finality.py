@@ -7,8 +7,7 @@ import os
 import nbformat
 import pytest
 from course_folders import ds101, edit, files_in, write
-from grading_course import LAB, calls, make_course, released, run, submit
-from nbgrader.api import Gradebook
+from grading_course import LAB, calls, make_course, run, submit
 from nbgrader.apps.api import NbGraderAPI
 from nbgrader.coursedir import CourseDirectory
 from nbgrader_assignments import cell
@@ -17,7 +16,7 @@ from rich.console import Console
 
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.course import CourseError, open_course
-from autograder.grading.folders import FolderError
+from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.database import EDITIONS, RELEASES, VERSIONS, open_gradebook
 from autograder.grading.lms.export import export
 from autograder.grading.reports.feedback import feedback
@@ -26,11 +25,13 @@ pytestmark = pytest.mark.grading
 
 
 @pytest.fixture
-def course(tmp_path):
-    course = make_course(tmp_path / "course")
+def course(saved_courses):
+    return saved_courses.restore(grade_ada)
+
+
+def grade_ada(course):
     submit(course, "ada")
     run(course)
-    return course
 
 
 def row(course):
@@ -75,14 +76,16 @@ CHANGES = {
 }
 
 
+@pytest.mark.in_ci("-]", "check-1.5.0")  # Each change, and one of them after an earlier release.
 @pytest.mark.parametrize("release", ["", "1.5.0"])
 @pytest.mark.parametrize("change", CHANGES)
 def test_an_instructors_change_holds_a_grade_until_a_plain_regrade(course, change, release):
     if release:
         store_as(course, release)
     CHANGES[change](course)
-    assert is_held(course)
-    assert "Run `ds101 grade lab01`." in row(course)["lab01_open"]
+    held = row(course)
+    assert held["lab01_needs_person"] == "yes"
+    assert "Run `ds101 grade lab01`." in held["lab01_open"]
     assert run(open_course(course.root))[0]
     assert not is_held(course)
 
@@ -155,29 +158,6 @@ def test_a_repeated_check_is_refused_on_every_route(course):
 
 def formgrader(course):
     return NbGraderAPI(CourseDirectory(config=course.config), config=course.config)
-
-
-@pytest.mark.parametrize("route", ["ds101", "formgrader"])
-def test_feedback_has_no_score_until_the_written_answers_are_read(course, route):
-    def page():
-        if route == "ds101":
-            assert feedback(course, "lab01", Console(quiet=True))
-        else:
-            assert formgrader(course).generate_feedback(LAB, "ada")["success"]
-        return (course.folder("feedback") / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
-
-    notebook = released()
-    next(item for item in notebook.cells if name_of(item) == "reflection-limit").source = "A header can lie."
-    submit(course, "ada", notebook=notebook)
-    run(course)
-    provisional = page()
-    assert "Score:" not in provisional
-    assert "not final yet" in provisional
-    with Gradebook(course.db_url) as book:
-        grade = book.find_grade("reflection-limit", LAB, LAB, "ada")
-        grade.manual_score, grade.needs_manual_grade = 2, False
-        book.db.commit()
-    assert f"(Score: {float(row(course)['lab01_final'])} / 36.0)" in page()
 
 
 def test_a_failed_write_keeps_the_earlier_feedback_and_reports_the_cause(course, monkeypatch):

@@ -1,13 +1,11 @@
 """GitHub Classroom's repositories reach their students, and no submission replaces that of another student."""
 
-import io
 import shutil
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
 from grading_course import LAB, make_course
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
+from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work, zipped
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -35,13 +33,6 @@ def repository(folder: str, score: int) -> dict[str, bytes]:
     files |= {"labs/lab02-calls/lab02-calls.ipynb": work(0), f"labs/{LAB}/{NOTEBOOK}": work(score)}
     files |= {f"labs/{LAB}/helper.py": b"", "ds101/__init__.py": b"", "start.py": b"", ".git/HEAD": b""}
     return {f"{folder}/{path}".lstrip("/"): content for path, content in files.items()}
-
-
-def zipped(files: dict[str, bytes]) -> bytes:
-    with ZipFile(content := io.BytesIO(), "w") as archive:
-        for name, data in files.items():
-            archive.writestr(name, data)
-    return content.getvalue()
 
 
 def write(folder: Path, files: dict[str, bytes]) -> Path:
@@ -167,6 +158,7 @@ def test_a_later_download_of_the_same_repository_replaces_the_earlier_one(course
         assert placed(course) == {"ida": score}
 
 
+@pytest.mark.in_ci("False", "True-work")
 @pytest.mark.parametrize(
     ("first", "second", "number"),
     [

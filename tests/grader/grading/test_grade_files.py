@@ -8,24 +8,18 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
-from grading_course import LAB, ROOT, make_course
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade
+from grading_course import LAB, ROOT
+from grading_lms import NOTEBOOK, collect_files, column, exported, grade
 from hypothesis import example, given
 from hypothesis import strategies as st
 from nbgrader.api import Gradebook
 
 from autograder.grading.course import Course
 from autograder.grading.gradebook.nbgrader_scores import deadline_warnings
-from autograder.grading.lms.export import export
 from autograder.grading.lms.scaling import parse_points
-from autograder.grading.spreadsheet import spreadsheet_cell
+from autograder.grading.parsing.spreadsheet import spreadsheet_cell
 
 pytestmark = pytest.mark.grading
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 def set_deadline(course: Course, due: str, zone: str = "UTC", extension: str = "") -> None:
@@ -55,13 +49,7 @@ def test_no_cell_is_a_formula_whichever_delimiter_is_used(row: list[str], delimi
             assert is_lone_sign or not cell.strip().startswith(("=", "+", "-", "@"))
 
 
-def test_a_formula_after_a_semicolon_is_escaped_in_the_file(course: Course) -> None:
-    enroll(course, "id,last_name\nida,Pell;=1+1;\n")
-    collect_files(course, {f"ida/{NOTEBOOK}": 3})
-    grade(course)
-    assert "ida,Pell;'=1+1;," in export(course, "lab01")
-
-
+@pytest.mark.in_ci("PST")
 @pytest.mark.parametrize(
     ("date", "zone", "expected", "is_certain"),
     [
@@ -77,12 +65,15 @@ def test_the_deadlines_zone_decides_what_an_abbreviation_means(
     course: Course, date: str, zone: str, expected: str, is_certain: bool
 ) -> None:
     set_deadline(course, "2026-10-12 23:59", zone)
-    outcome = collect_files(course, blackboard(date))
+    assert collect_files(course, blackboard(date)).complete
     timestamp = course.folder("submitted") / "ida" / LAB / "timestamp.txt"
     assert timestamp.read_text(encoding="utf-8") == f"{expected} UTC\n"
-    assert outcome.complete == is_certain == ("several time zones" not in "".join(outcome))
+    grade(course)
+    assert is_certain == ("several time zones" not in str(exported(course)))
     timestamp.write_text("2026-10-12 10:00 UTC", encoding="utf-8")
     assert collect_files(course, blackboard(date)).complete
+    grade(course)
+    assert column(exported(course), "student", "lab01_needs_person")["ida"] == "no"
 
 
 def test_dates_that_were_edited_in_formgrader_are_kept_and_reported(course: Course) -> None:

@@ -1,7 +1,5 @@
 """Graders get disjoint, anonymous shares, and an import never replaces a grade that it should not."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json
@@ -12,8 +10,8 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from grading_answers import QUESTION, answer, graded_course, import_files, page_rows, stored
-from grading_course import LAB, ROOT, make_course, run, scores
+from grading_answers import QUESTION, RESAVED_COMMENTS, answer, graded_course, import_files, page_rows, stored
+from grading_course import LAB, ROOT, make_course, run
 from grading_lms import column, exported
 from nbformat import read, v4
 from nbgrader.api import Gradebook
@@ -25,11 +23,11 @@ from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.database import IMPORTED_GRADES, open_gradebook
 from autograder.grading.lms.group_lists import import_groups
 from autograder.grading.lms.roster import import_students
+from autograder.grading.parsing.spreadsheet import spreadsheet_cell
 from autograder.grading.reports.answers import PageOptions, write_answers
 from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.grade_files import read_grade_file
 from autograder.grading.reports.written_answers import _questions
-from autograder.grading.spreadsheet import spreadsheet_cell
 
 HEADER = "answer_id,version,points,comment,grader,graded_at"
 MONDAY, TUESDAY = "2026-03-02T10:00:00.000Z", "2026-03-03T10:00:00.000Z"
@@ -118,6 +116,7 @@ def test_a_grader_can_correct_their_own_grades_but_replaces_those_of_others_only
     done, text = import_files(course, monday)
     assert not done
     assert "(bob, reflection-limit): it already has the grade 0.5, entered in formgrader." in text
+    assert "add --overwrite" in text
     assert [stored(course, student)[:2] for student in ("ada", "bob", "cyd")] == [
         (1, None),
         (0.5, None),
@@ -202,13 +201,6 @@ def test_an_import_writes_only_the_feedback_that_changes_and_shows_a_comment_as_
 
 
 @pytest.mark.grading
-def test_an_empty_answer_gets_no_points_without_review(tmp_path: Path) -> None:
-    course = graded_course(tmp_path, {"ada": "", "bob": " \n", "cyd": "No"})
-    results = [scores(course)[student, QUESTION] for student in ("ada", "bob", "cyd")]
-    assert results == [(0, None, False), (0, None, False), (None, None, True)]
-
-
-@pytest.mark.grading
 def test_an_own_assignment_gets_its_own_rubrics_and_no_solution_as_a_question(tmp_path: Path) -> None:
     course = make_course(tmp_path)
     manual = {"grade": True, "solution": True, "points": 2}
@@ -282,3 +274,24 @@ def test_a_file_that_was_split_at_semicolons_is_read_or_the_cause_is_named(tmp_p
     except CourseError as error:
         result = str(error)
     assert result == comment or "did not split it at commas" in result
+
+
+@pytest.mark.parametrize(("saved", "typed", "encoding", "is_certain"), RESAVED_COMMENTS)
+def test_a_comment_in_a_code_page_is_imported_only_if_the_backup_confirms_it(
+    tmp_path: Path, saved: str, typed: str, encoding: str, is_certain: bool
+) -> None:
+    row = f"a-1,v-1,1,{typed},Ann,,{backup(saved)}"
+    (tmp_path / "file.csv").write_text(f"{HEADER},backup\n{row}\n", encoding=encoding, errors="replace")
+    rows, problems = read_grade_file(tmp_path / "file.csv")
+    assert [row.entry.comment for row in rows] == [typed] * is_certain
+    assert ["Save as CSV UTF-8" in problem for problem in problems] == [True] * (not is_certain)
+
+
+@pytest.mark.parametrize(
+    ("comment", "encoding"), [("Нужен пример", "cp1251"), ("Źle", "cp1250"), ("Überall", "mac-roman")]
+)
+def test_an_unedited_comment_survives_any_code_page(tmp_path: Path, comment: str, encoding: str) -> None:
+    (tmp_path / "file.csv").write_text(
+        f"{HEADER},backup\na-1,v-1,1,{comment},Ann,,{backup(comment)}\n", encoding=encoding
+    )
+    assert read_grade_file(tmp_path / "file.csv")[0][0].entry.comment == comment

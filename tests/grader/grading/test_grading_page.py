@@ -1,7 +1,5 @@
 """The grading page works from the keyboard in a real browser, and keeps what was entered."""
 
-from __future__ import annotations
-
 import csv
 import io
 from pathlib import Path
@@ -10,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from browser_fixtures import import_modules
-from grading_answers import answer, graded_course, import_files, page_rows, stored
+from grading_answers import RESAVED_COMMENTS, answer, graded_course, import_files, page_rows, stored
 from grading_course import run
 from nbformat import v4
 
@@ -152,6 +150,7 @@ def test_a_grader_is_warned_about_unsaved_grades_and_can_continue_from_a_file(pa
     assert stored(course, first) == (1.5, COMMENT, False)
 
 
+@pytest.mark.in_ci("cp1252", "utf-16")
 @pytest.mark.parametrize(("encoding", "delimiter"), [("utf-8-sig", ","), ("cp1252", ";"), ("utf-16", "\t")])
 def test_the_page_reads_any_comment_after_a_spreadsheet_has_saved_it(page: Page, encoding: str, delimiter: str) -> None:
     random = Random(0)
@@ -166,6 +165,17 @@ def test_the_page_reads_any_comment_after_a_spreadsheet_has_saved_it(page: Page,
     read = "bytes => readGradeFile(new Blob([new Uint8Array(bytes)]))"
     entries = page.evaluate(read, list(text.encode(encoding, "replace")))
     assert [entry["comment"] for _, entry in entries] == comments
+
+
+def test_the_page_loads_a_comment_in_a_code_page_only_if_the_backup_confirms_it(page: Page) -> None:
+    import_modules(page, "autograder/grading/reports/grade_file.js")
+    read = """bytes => readGradeFile(new Blob([new Uint8Array(bytes)]))
+        .then(entries => entries[0][1].comment, error => error.message)"""
+    for saved, typed, encoding, is_certain in RESAVED_COMMENTS:
+        backup = page.evaluate("comment => backupOf('Ann', comment, '1', '')", saved)
+        text = f"answer_id,version,points,comment,grader,backup\na-1,v-1,1,{typed},Ann,{backup}\n"
+        result = page.evaluate(read, list(text.encode(encoding, "replace")))
+        assert result == typed if is_certain else result.endswith("Save it as CSV UTF-8."), typed
 
 
 def test_outputs_are_shown_without_names_and_run_no_code(page: Page) -> None:

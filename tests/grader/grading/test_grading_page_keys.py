@@ -1,7 +1,5 @@
 """The grading page applies rubric items, gives completion credit and decides held checks, also for a large class."""
 
-from __future__ import annotations
-
 import csv
 from base64 import b64encode
 from hashlib import sha256
@@ -113,6 +111,15 @@ def test_a_class_of_500_is_graded_with_items_credit_and_proposed_points(page: Pa
     assert "Your earlier grade: 0." in page.inner_text("#status")
 
 
+def test_an_item_that_was_missed_under_its_earlier_wording_still_counts(page: Page, tmp_path: Path) -> None:
+    earlier = "Names the <i>node</i>'s fault."
+    answers = [answer(1.33, f"{deduction(earlier)}\n\nKept.", needs_review=True)] * 2
+    open_page(page, tmp_path, question("why", answers, earlier_wordings={earlier: RUBRIC[0]}))
+    page.keyboard.type("b\na\n")
+    both = f"{deduction(RUBRIC[0])}\n\n{deduction(RUBRIC[1])}\n\nKept."
+    assert saved_grades(page, tmp_path / "grades.csv") == [("0.67", both), ("2", "Kept.")]
+
+
 def test_the_keys_work_outside_the_text_fields_and_full_points_remove_the_items(page: Page, tmp_path: Path) -> None:
     open_page(page, tmp_path, question("why", [answer(comment="Kept."), *[answer()] * 3]))
     for keys in ("a", "2", "\n", "=", "b", "1.5", "\n"):
@@ -126,6 +133,36 @@ def test_the_keys_work_outside_the_text_fields_and_full_points_remove_the_items(
     page.keyboard.type("c")
     expected = [("2", "Kept."), ("2", ""), ("1.5", deduction(RUBRIC[1])), ("1.33", deduction(RUBRIC[2]))]
     assert saved_grades(page, tmp_path / "grades.csv") == expected
+
+
+def test_an_earlier_grade_is_yours_only_if_you_gave_it(page: Page, tmp_path: Path) -> None:
+    def status_for(grader: str) -> str:
+        page.fill("#grader", grader)
+        page.keyboard.press("Enter")
+        return page.inner_text("#status")
+
+    page.on("dialog", lambda dialog: dialog.accept())
+    open_page(page, tmp_path, question("why", [answer()]))
+    page.keyboard.type("2")
+    status_for("Ben")
+    page.fill("#points", "1")
+    open_page(page, tmp_path, question("why", [answer(version="v-2")]))
+    assert page.inner_text("#status").endswith("Your earlier grade: 2.")
+    assert status_for("Ben").endswith("Your earlier grade: 1.")
+    assert status_for("Cyd").endswith("Ben's earlier grade: 1.")
+
+
+@pytest.mark.parametrize(("width", "height"), [(965, 640), (320, 640)], ids=["JupyterLab", "phone"])
+def test_a_small_frame_shows_the_whole_question_and_is_wide_enough(
+    page: Page, tmp_path: Path, width: int, height: int
+) -> None:
+    page.set_viewport_size({"width": width, "height": height})
+    name = "notebook/test_that_the_majority_of_an_even_cluster_is_more_than_half"
+    text = f"<p>{'Why does the server need a limit? ' * 12}</p>"
+    open_page(page, tmp_path, question(name, [answer(html=f"<pre>{'x' * 300}</pre>")], text=text))
+    assert page.evaluate("document.documentElement.scrollWidth") == width
+    for selector in (".question-guide", ".question-guide details"):
+        assert page.eval_on_selector(selector, "element => element.scrollHeight <= element.clientHeight")
 
 
 def test_a_saved_entry_yields_to_a_newer_grade_in_the_gradebook(page: Page, tmp_path: Path) -> None:

@@ -1,7 +1,5 @@
 """The grading page loses no grade and gives none unread, wherever it is opened and whoever shares the browser."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess
@@ -11,8 +9,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
-from grading_answers import graded_course, import_files, page_rows, stored
-from grading_course import LAB, scores
+from grading_answers import answer, graded_course, import_files, page_rows, stored
+from grading_course import LAB, SavedCourses, run, scores, submit
 from rich.console import Console
 from survivors import eventually
 
@@ -20,6 +18,7 @@ from autograder.grading.course import Course
 from autograder.grading.reports.answers import PageOptions, write_answers
 from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.written_answers import read_questions
+from autograder.grading.submissions.finality import Term
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -29,8 +28,14 @@ TEXT = r"See <https://a.test/x?a=1&b=2> or <me@a.test>: `a &lt; b`, `&lt;b&gt;`,
 
 
 @pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return graded_course(tmp_path / "course", {"ada": TEXT, "bob": TEXT})
+def course(saved_courses: SavedCourses) -> Course:
+    return saved_courses.restore(grade_class)
+
+
+def grade_class(course: Course) -> None:
+    for student in ("ada", "bob"):
+        answer(course, student, TEXT)
+    run(course)
 
 
 def open_page(page: Page, course: Course, grader: str = "", student: str = "") -> None:
@@ -108,6 +113,36 @@ def test_a_double_click_counts_once(page: Page, course: Course) -> None:
     assert page.inner_text("#total").strip() == "1 of 2 graded"
     page.dblclick(".rubric button:visible >> nth=0")
     assert page.input_value("#points") == "1"
+
+
+def test_one_click_gives_a_zero_to_a_submission_without_a_notebook(page: Page, tmp_path: Path) -> None:
+    course = graded_course(tmp_path / "course", {"ada": "One"})
+    for student in ("bob", "cyd"):
+        folder = submit(course, student)
+        (folder / f"{LAB}.ipynb").rename(folder / "work.pdf").write_bytes(b"%PDF-1.4")
+    run(course)
+    page.goto(write_answers(course, LAB, None, PageOptions(names=True)).as_uri())
+    page.wait_for_selector("#points:enabled")
+    enter_name(page, "Ann")
+    for student in ("ada", "bob"):
+        while not page.inner_text("#position").endswith(student):
+            page.click("#next-ungraded")
+        assert page.is_visible("#zero-submission") == (student == "bob")
+    page.click("#zero-submission")
+    assert page.inner_text("#status") == "Parts of this submission that got 0: 7 of 7."
+    assert import_files(course, save(page, tmp_path / "ann.csv"))[0]
+    standings = Term(course).grades(LAB)
+    assert (standings["bob"].is_final, standings["bob"].final) == (True, 0)
+    assert not standings["ada"].is_final
+    assert not standings["cyd"].is_final
+
+
+def test_a_students_html_is_shown_as_text(page: Page, tmp_path: Path) -> None:
+    typed = "<h4>Graded</h4> <details>hidden</details> <B>b</B> <!-- note --> `<b>` **bold** if a < b"
+    open_page(page, graded_course(tmp_path / "course", {"ada": typed}))
+    work = page.locator(".student-work:visible")
+    assert work.inner_text() == typed.replace("`", "").replace("**", "")
+    assert work.locator("*").evaluate_all("all => all.map(element => element.localName)") == ["p", "code", "strong"]
 
 
 def test_two_graders_in_one_browser_keep_their_grades(page: Page, course: Course, tmp_path: Path) -> None:

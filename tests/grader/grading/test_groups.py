@@ -1,16 +1,25 @@
 """A group is graded once, every member gets the result, and contradictions are reported."""
 
-from __future__ import annotations
-
 import io
 import json
 from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, ROOT, calls, make_course, recorded, released, run, scores, solved, submit
+from grading_course import (
+    LAB,
+    ROOT,
+    calls,
+    make_course,
+    recorded,
+    released,
+    run,
+    scores,
+    solved,
+    submit,
+    use_formgrader,
+)
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
-from nbgrader.api import Gradebook
 from rich.console import Console
 
 from autograder.grading.assignments.edits import name_of
@@ -39,16 +48,6 @@ def course(tmp_path: Path) -> Course:
 def declare(course: Course, table: str = GROUPS, lab: str = "") -> Outcome:
     (course.root / "groups.csv").write_text(table, encoding="utf-8")
     return import_groups(course, course.root / "groups.csv", lab)
-
-
-def review(course: Course, student: str, cell: str, score: float, comment: str = "") -> None:
-    """Enter a grade as formgrader does."""
-    with Gradebook(course.db_url) as book:
-        row = book.find_grade(cell, LAB, LAB, student)
-        row.manual_score, row.needs_manual_grade = score, False
-        if comment:
-            book.find_comment(cell, LAB, LAB, student).manual_comment = comment
-        book.db.commit()
 
 
 @pytest.mark.parametrize(
@@ -92,21 +91,21 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
         grades = column(exported(course), "student", "lab01_final")
         return {grades[student] for student in RED}
 
-    review(course, "wli", written, 1, "Well argued.")
+    use_formgrader(course, "wli", written, 1, "Well argued.")
     feedback(course, LAB, Console(file=io.StringIO()))
     for student in RED:
         assert "Well argued." in (course.folder("feedback") / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     (first,) = finals()
-    review(course, "bkim", written, 2)
+    use_formgrader(course, "bkim", written, 2)
     assert list(map(float, finals())) == [float(first) + 1]
 
-    review(course, "bkim", written, 0)
-    review(course, "wli", written, 1)
+    use_formgrader(course, "bkim", written, 0)
+    use_formgrader(course, "wli", written, 1)
     for _ in range(2):
         outcome = Outcome()
         assert {row["ID"] for row in exported(course, "canvas", outcome)}.isdisjoint({"5001", "5002"})
         assert "different grades" in outcome[0]
-    review(course, "wli", written, 1)
+    use_formgrader(course, "wli", written, 1)
     assert finals() == {first}
     assert run(course, students=("wli",))[0]
     assert calls(course) == 2

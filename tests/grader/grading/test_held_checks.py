@@ -1,7 +1,5 @@
 """Tests for the checks on the grading page: their reasons, code and proposed points, and what must stay private."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

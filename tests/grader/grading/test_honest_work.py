@@ -12,7 +12,7 @@ from grading_course import solved as filled_in
 from nbformat import NotebookNode, v4
 from paths import SAMPLES
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import Course
 from autograder.grading.submissions import submission_files
@@ -23,12 +23,6 @@ from autograder.jobs import Result
 pytestmark = pytest.mark.grading
 TASKS = ("encode", "decoder", "exchange", "serve")
 ANSWERS = ("reflection-patience", "reflection-silence", "reflection-limit")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def stop_judge() -> Iterator[None]:
-    yield
-    close_judge_process()
 
 
 @pytest.fixture(scope="module")

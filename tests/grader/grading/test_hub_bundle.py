@@ -4,6 +4,8 @@ import os
 import pwd
 import re
 import runpy
+import sys
+from pathlib import Path
 
 import pytest
 from paths import ROOT
@@ -57,3 +59,20 @@ def test_the_installer_refuses_a_course_in_the_exchange_that_another_user_owns(t
     (tmp_path / "ds101").mkdir()
     assert "does not belong to" not in exchange_problems(tmp_path)
     assert "does not belong to eva" in exchange_problems(tmp_path, instructor="eva")
+
+
+def test_the_installer_refuses_another_python_before_it_changes_anything(monkeypatch):
+    installer = runpy.run_path(str(HUB_FILES / "install.py"))
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(sys, "version_info", (3, 11, 7))
+    settings = dict.fromkeys(("exchange", "course_folder", "instructor_package"), "/nowhere")
+    problems = installer["find_problems"]({**settings, "course_id": "ds101", "instructor": "root"})
+    assert "Install Python 3.15" in problems[0]
+
+
+def test_a_public_python_is_out_of_reach_through_a_link_in_a_private_folder(tmp_path):
+    is_public = runpy.run_path(str(HUB_FILES / "install.py"))["is_public"]
+    tmp_path.chmod(0o700)
+    (tmp_path / "link").symlink_to("/usr")
+    assert is_public(Path("/usr"))
+    assert not is_public(tmp_path / "link")

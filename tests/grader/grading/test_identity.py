@@ -2,12 +2,12 @@
 
 import shutil
 import sqlite3
+import time
 from contextlib import closing
 from itertools import permutations
-from pathlib import Path
 
 import pytest
-from grading_course import LAB, make_course, scores
+from grading_course import LAB, scores
 from grading_lms import (
     CANVAS_GRADEBOOK,
     MOODLE_GRADEBOOK,
@@ -40,11 +40,6 @@ MOODLE_ARCHIVE = {moodle("Tom Reyes", 802): 4, moodle("Ben Kim", 811): 1, moodle
 TWO_KIMS = {moodle("Ben Kim", 811): 1, moodle("Ben Kim", 812): 2}
 
 
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
-
-
 def student_ids(course: Course) -> list[str]:
     with open_directory(course) as directory:
         return sorted(directory.students)
@@ -58,14 +53,12 @@ def put(course: Course, student: str, score: int) -> None:
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("steps", ["students collect grade", "collect grade students collect students"])
-def test_a_canvas_class_gets_an_importable_file_with_the_right_grades(course: Course, steps: str) -> None:
-    for step in steps.split():
-        if step == "grade":
-            grade(course)
-        else:
-            outcome = enroll(course, CANVAS_GRADEBOOK) if step == "students" else collect_files(course, CANVAS_ARCHIVE)
-            assert outcome.complete
+def test_a_canvas_class_that_is_listed_after_grading_gets_an_importable_file(course: Course) -> None:
+    assert collect_files(course, CANVAS_ARCHIVE).complete
+    grade(course)
+    assert enroll(course, CANVAS_GRADEBOOK).complete
+    assert collect_files(course, CANVAS_ARCHIVE).complete
+    assert enroll(course, CANVAS_GRADEBOOK).complete
     outcome = Outcome()
     rows = exported(course, "canvas", outcome)
     assert list(rows[0]) == ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", f"{LAB} (88123)"]
@@ -76,19 +69,15 @@ def test_a_canvas_class_gets_an_importable_file_with_the_right_grades(course: Co
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("steps", ["gradebook worksheet collect grade", "collect grade gradebook worksheet"])
-def test_a_moodle_class_gets_importable_files_with_the_right_grades(course: Course, steps: str) -> None:
+def test_a_moodle_class_that_is_listed_after_grading_gets_importable_files(course: Course) -> None:
     (course.root / "deadlines.csv").write_text(
         "lab,due,tz,percent_per_day\nlab01,2026-10-12 23:59,Asia/Tokyo,10\n", encoding="utf-8"
     )
-    actions = {
-        "gradebook": lambda: enroll(course, MOODLE_GRADEBOOK),
-        "worksheet": lambda: enroll(course, WORKSHEET),
-        "collect": lambda: collect_files(course, MOODLE_ARCHIVE),
-        "grade": lambda: grade(course),
-    }
-    for step in steps.split():
-        actions[step]()
+    saved = time.time()
+    collect_files(course, MOODLE_ARCHIVE, saved=saved)
+    grade(course)
+    enroll(course, MOODLE_GRADEBOOK)
+    enroll(course, WORKSHEET, saved=saved)
     rows = exported(course, "moodle")
     assert column(rows, "Email address", LAB) == {
         "tom@example.edu": "2.8", "bkim1@example.edu": "2", "bkim2@example.edu": "1",
@@ -140,7 +129,7 @@ def test_an_ambiguous_name_is_kept_and_reported_until_the_instructor_decides(cou
     outcome = Outcome()
     assert exported(course, "moodle", outcome) == []
     assert not outcome.complete
-    assert [line.split(" is ")[0] for line in outcome[1:3]] == [f"Left out of {LAB}: Ben Kim {n}" for n in (811, 812)]
+    assert [line.split(" is ")[0] for line in outcome[:2]] == [f"Left out of {LAB}: Ben Kim {n}" for n in (811, 812)]
 
     for first, second in (("bkim1", "bkim2"), ("bkim2", "bkim1")):  # The second answer corrects the first.
         assert collect(course, LAB, None, [f"811={first}", f"812={second}@example.edu"]).complete

@@ -5,16 +5,13 @@ from unittest.mock import patch
 
 import pytest
 from grading_answers import QUESTION, answer, graded_course, import_files, stored
-from grading_course import LAB, make_course, run, scores, submit
+from grading_course import LAB, feedback_page, make_course, run, scores, submit, use_formgrader
 from grading_fake import fake_grade
-from nbgrader.api import Gradebook
-from rich.console import Console
 
 from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.lms.group_lists import import_groups
 from autograder.grading.lms.roster import import_students
 from autograder.grading.reports.answers import PageOptions, write_answers
-from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.lost_points import HELD
 from autograder.grading.reports.report import write_report
 from autograder.grading.reports.written_answers import read_questions
@@ -43,15 +40,6 @@ def first_check(course):
     return next(each.name for each in read_questions(course, LAB, everything=True)[0] if each.is_check)
 
 
-def use_formgrader(course, student, name, points, comment=""):
-    with Gradebook(course.db_url) as book:
-        grade = book.find_grade(name, LAB, LAB, student)
-        grade.manual_score, grade.needs_manual_grade = points, points is None
-        if comment:
-            book.find_comment(name, LAB, LAB, student).manual_comment = comment
-        book.db.commit()
-
-
 def group_course(root, members="ada bob"):
     course = make_course(root)
     (root / "class.csv").write_text("id,name\nada,Ada Byron\nbob,Bob Kahn\n", encoding="utf-8")
@@ -71,8 +59,7 @@ def test_a_decision_on_a_check_reaches_the_feedback_and_ends_with_a_resubmission
     assert import_files(course, file)[0]
     assert "0 to save, 1 unchanged" in import_files(course, file)[1]
     assert scores(course)["ada", check] == (None, 1, False)
-    feedback(course, "lab01", Console(quiet=True))
-    page = (tmp_path / "feedback/ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
+    page = feedback_page(course)
     assert page.count("Reviewed by a grader, who gave 1 of") == page.count("Use &lt;b&gt;bytes&lt;/b&gt;.") == 1
     assert page.count("It is unclear.") == page.count("Reason for the review: It is unclear.") == 1
     assert "Held for" not in page
@@ -81,26 +68,6 @@ def test_a_decision_on_a_check_reaches_the_feedback_and_ends_with_a_resubmission
     run(course, yes=True)
     assert "has changed since the page was written" in import_files(course, file, overwrite=True)[1]
     assert scores(course)["ada", check] == (0, None, False)
-
-
-@pytest.mark.soak
-def test_a_corrected_score_is_held_if_it_recurs_and_an_override_in_formgrader_is_kept(tmp_path):
-    course = make_course(tmp_path)
-    submit(course, "ada", do="other")
-    run(course)
-    check = first_check(course)
-    import_files(course, grade_all(course, check, 1))
-    submit(course, "ada", do="other again")
-    for _ in range(2):
-        run(course, force=True, yes=True)
-        assert scores(course)["ada", check] == (0, None, True)
-    use_formgrader(course, "ada", check, 1)
-    submit(course, "ada", do="other once more")
-    run(course, yes=True)
-    assert scores(course)["ada", check] == (0, 1, True)
-    assert "add --overwrite" in import_files(course, grade_all(course, check, 2))[1]
-    assert import_files(course, grade_all(course, check, 1))[0]
-    assert scores(course)["ada", check] == (0, 1, False)
 
 
 def test_a_blank_answer_never_has_completion_credit(tmp_path):
@@ -115,25 +82,6 @@ def test_a_blank_answer_never_has_completion_credit(tmp_path):
     assert stored(course, "bob") == (2, credit, True)
     import_files(course, grade_all(course, QUESTION, 2, credit))
     assert [stored(course, student) for student in ("ada", "bob")] == [(None, None, False), (2, credit, False)]
-
-
-@pytest.mark.soak
-def test_a_group_has_one_held_check_and_its_resubmission_withdraws_the_decision_for_everyone(tmp_path):
-    course = group_course(tmp_path)
-    submit(course, "ada", do="open always")
-    run(course)
-    check = first_check(course)
-    for points, behavior, expected in [(1, "open always again", (None, None, True)), (2, "other", (0, None, False))]:
-        assert [each.authors for each in read_questions(course, LAB)[0][-1].answers] == ["ada, bob"]
-        file = grade_all(course, check, points, "Close.")
-        assert import_files(course, file)[0]
-        assert share_grades(course, LAB) == []
-        assert {scores(course)[student, check] for student in GROUP} == {(None, points, False)}
-        submit(course, "ada", do=behavior)
-        assert not import_files(course, file)[0]
-        run(course, yes=True)
-        assert not import_files(course, file, overwrite=True)[0]
-        assert {scores(course)[student, check] for student in GROUP} == {expected}
 
 
 def test_formgrader_corrects_the_imported_grade_of_a_whole_group(tmp_path):
@@ -181,11 +129,6 @@ def test_a_new_member_gets_the_comment_on_a_check_when_its_file_is_imported_agai
     assert import_files(course, file)[0]
     [shared] = read_questions(course, LAB)[0][-1].answers
     assert [(grade.points, grade.comment) for grade in shared.grades] == [(1, "Close.")] * 2
-
-
-def feedback_page(course, student):
-    feedback(course, LAB, Console(quiet=True))
-    return (course.root / "feedback" / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
 
 
 def test_points_from_formgrader_keep_the_comments_but_not_the_items_that_they_contradict(tmp_path):

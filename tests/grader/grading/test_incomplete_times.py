@@ -2,6 +2,7 @@
 
 from datetime import datetime
 from pathlib import Path
+from time import time as clock
 from unittest.mock import patch
 
 import pytest
@@ -15,7 +16,7 @@ from autograder.grading import doctor
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.database import DUE_DATES, FIRST_GRADED, SUBMISSIONS
 from autograder.grading.gradebook.identity import CollectionTime, open_directory
-from autograder.grading.lms.export import missing_time_warnings
+from autograder.grading.submissions.hold_warnings import hold_warnings
 
 pytestmark = pytest.mark.grading
 RULE = "lab01,,2020-10-12 23:59-07:00,,10"
@@ -71,8 +72,7 @@ def test_a_deadline_without_a_zone_stops_every_command_that_needs_it(course: Cou
     for command in (exported, grade):
         with pytest.raises(CourseError, match="line 2: the deadline has no time zone"):
             command(course)
-    is_ok, message = doctor._deadlines(course)
-    assert (is_ok, "line 2" in message) == (False, True)
+    assert [is_ok for is_ok, message in doctor.examine_setup(course) if "line 2" in message] == [False]
 
 
 @pytest.mark.parametrize("is_old", [False, True])
@@ -91,7 +91,7 @@ def test_a_lost_file_stops_commands_until_it_is_restored_or_emptied(
     for command in (exported, grade, lambda _: commands.feedback("lab01"), lambda _: commands.release()):
         with pytest.raises(CourseError, match="is missing, but this course had deadlines"):
             command(course)
-    assert not doctor._deadlines(course)[0]
+    assert [is_ok for is_ok, message in doctor.examine_setup(course) if "had deadlines" in message] == [False]
     (course.root / "deadlines.csv").write_text("lab,due", encoding="utf-8")
     assert penalties(course) == {"ida": "0"}
 
@@ -127,20 +127,14 @@ def test_moodle_work_is_held_without_a_worksheet_unless_it_was_collected_in_time
     set_rules(course, NAMED_ZONE)
     with patch("autograder.grading.submissions.late_uploads.now", return_value=datetime(2020, 10, 11)):
         collect_files(course, {moodle("Ben Kim", 801): 4})
-    collect_files(course, {moodle("Ben Kim", 801): 4, moodle("Ida Vogl", 802): 4})
+    saved = clock()
+    collect_files(course, {moodle("Ben Kim", 801): 4, moodle("Ida Vogl", 802): 4}, saved=saved)
     grade(course)
     assert penalties(course)["ben"] == "0"
-    assert "Import Moodle's grading worksheet" in penalties(course)["ida"]
+    assert "Moodle's grading worksheet" in penalties(course)["ida"]
     header = "Identifier,Full name,Grade,Maximum grade,Last modified (submission)"
-    enroll(course, f'{header}\nParticipant 802,Ida Vogl,,36,"Tuesday, 13 October 2020, 2:59 AM"\n', LAB)
+    enroll(course, f'{header}\nParticipant 802,Ida Vogl,,36,"Tuesday, 13 October 2020, 2:59 AM"\n', LAB, saved=saved)
     assert penalties(course) == {"ida": "0.4", "ben": "0"}
-
-
-def test_canvas_work_that_is_not_marked_late_needs_no_time(course: Course) -> None:
-    set_rules(course, NAMED_ZONE)
-    collect_files(course, {f"voglida_5001_1_{NOTEBOOK}": 4})
-    grade(course)
-    assert penalties(course) == {"ida": "0"}
 
 
 def test_grades_of_an_earlier_release_keep_their_times(course: Course) -> None:
@@ -162,7 +156,7 @@ def test_late_canvas_work_is_on_time_if_it_was_first_collected_by_the_students_d
     grade(course)
     assert held(course) == {"ida"}
     set_rules(course, RULE, EXTENSION)
-    assert (held(course), missing_time_warnings(course)) == (set(), [])
+    assert (held(course), hold_warnings(course)) == (set(), [])
     for _ in range(2):
         assert "it is on time" in collect_late(course, 21, 3)
     assert held(course) == set()

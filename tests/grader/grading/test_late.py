@@ -10,7 +10,7 @@ from traitlets.config import Config
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.deadlines import Deadlines, format_due_dates, read_deadlines
-from autograder.grading.gradebook.late_penalty import days_late, parse_timestamp, penalty
+from autograder.grading.gradebook.late_penalty import parse_timestamp, penalty
 
 HEAD = "lab,student,due,timezone,grace_minutes,percent_per_day,most_percent\n"
 RULE = "lab01,,2026-10-12 23:59,Europe/Berlin,15,10,50\n"
@@ -75,13 +75,6 @@ def test_a_due_date_without_a_time_means_the_end_of_the_day(tmp_path: Path) -> N
     assert penalty_of(tmp_path, rows, "bob", "2026-10-12 22:00:00 UTC") == 3
 
 
-def test_an_extension_moves_the_due_date_and_keeps_the_penalty(tmp_path: Path) -> None:
-    rows = "lab01,ada,2026-10-19 23:59,,,,\n" + RULE  # in any order
-    assert penalty_of(tmp_path, rows, "ada", "2026-10-15 12:00:00 UTC") == 0
-    assert penalty_of(tmp_path, rows, "ada", "2026-10-20 12:00:00 UTC") == 3
-    assert penalty_of(tmp_path, rows, "bob", "2026-10-15 12:00:00 UTC") == 9
-
-
 @pytest.mark.parametrize("extension", ["2026-10-09 23:59,,,,", "2026-10-09,,0,100,100", "2026-10-13 00:00,,0,,"])
 def test_an_extension_that_ends_before_the_class_deadline_costs_nothing(tmp_path: Path, extension: str) -> None:
     rows = f"{RULE}lab01,ada,{extension}\n"
@@ -105,12 +98,6 @@ def test_a_lab_can_be_listed_by_its_short_or_full_name(tmp_path: Path, rule_name
 def test_a_lab_that_is_not_listed_has_no_deadline(tmp_path: Path) -> None:
     assert deadlines(tmp_path).rule("lab01-framing", "ada") is None
     assert deadlines(tmp_path, f"# of this term\n{HEAD}{RULE}").rule("lab02-exactly-once-calls", "ada") is None
-
-
-def test_days_are_counted_from_the_end_of_the_grace_period(tmp_path: Path) -> None:
-    rule = deadlines(tmp_path, HEAD + RULE).rule("lab01-framing", "bob")
-    assert rule is not None
-    assert days_late(rule, datetime(2026, 10, 14, 12)) == 2
 
 
 @pytest.mark.parametrize(

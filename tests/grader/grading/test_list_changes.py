@@ -1,11 +1,7 @@
 """Files that match nobody are errors, and a newer class list reports missing students and keeps excused grades."""
 
-from __future__ import annotations
-
-from pathlib import Path
-
 import pytest
-from grading_course import LAB, make_course
+from grading_course import LAB
 from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed
 
 from autograder.grading.course import Course, CourseError
@@ -15,11 +11,6 @@ from autograder.grading.lms.placement import Outcome
 pytestmark = pytest.mark.grading
 CANVAS = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (71)\n    Points Possible,,,,,36\n"
 IDA, TOM, BEN = '"Vogl, Ida",5001,,ivogl,A,', '"Reyes, Tom",5002,,treyes,A,', '"Kim, Ben",5003,,bkim,B,'
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 def canvas(*rows: str) -> str:

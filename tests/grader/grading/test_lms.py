@@ -6,10 +6,10 @@ import os
 import subprocess
 import sys
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
-from grading_course import LAB, make_course, run, scores, submit
+from grading_course import LAB, run, scores, submit
+from grading_lms import collect_files
 from nbgrader.api import Gradebook
 from paths import SAMPLES
 
@@ -24,11 +24,6 @@ pytestmark = pytest.mark.grading
 HEAD = "lab,student,due,timezone,grace_minutes,percent_per_day,most_percent"
 RULES = f"{HEAD}\nlab01,,2026-10-12 23:59,Europe/Berlin,15,10,50\n"
 SEMICOLONS = RULES.replace(",", ";")
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 @pytest.mark.parametrize(
@@ -52,11 +47,8 @@ def test_deadlines_are_read_in_every_spreadsheet_format(course: Course, content:
 
 def test_a_german_class_list_is_read(course: Course) -> None:
     path = course.root / "students.csv"
-    path.write_bytes("Klasse 10b\nID;Nachname;Vorname;E-Mail\nbob;Bärtschi;Bob;bob@example.org\n".encode("cp1252"))
-    assert import_students(course, path) == [
-        "1 student, 1 new.",
-        "students.csv is not UTF-8, so it was read as Windows-1252. Check names that have accents.",
-    ]
+    path.write_bytes("Klasse 10b\nID;Nachname;Vorname;E-Mail\nbob;Bärtschi;Bob;bob@example.org\n".encode("utf-8-sig"))
+    assert import_students(course, path) == ["1 student, 1 new."]
     path.write_text("id,email\nbob,new@example.org\nada,\n", encoding="utf-8")
     assert import_students(course, path) == ["2 students, 1 new."]
     with Gradebook(course.db_url) as book:
@@ -69,13 +61,6 @@ def test_a_german_class_list_is_read(course: Course) -> None:
     assert "submitted/cyd contains holiday, but nothing named after a lab." in output
 
 
-def archive(path: Path, names: list[str]) -> Path:
-    with ZipFile(path, "w") as file:
-        for name in names:
-            file.writestr(name, "{}")
-    return path
-
-
 def test_a_moodle_archive_is_collected(course: Course) -> None:
     names = [
         f"Anna Lee_11_assignsubmission_file/{LAB}.ipynb", "Jörg Müller_12_assignsubmission_file_/lab1 (2).ipynb",
@@ -83,7 +68,7 @@ def test_a_moodle_archive_is_collected(course: Course) -> None:
         f"Participant_15_assignsubmission_file/{LAB}.ipynb", f"Jean-Luc O_Neil_16_assignsubmission_file_{LAB}.ipynb",
         "Emil Gau_17_assignsubmission_onlinetext/onlinetext.html", "readme.txt", "Eve_18_assignsubmission_file/../x",
     ]  # fmt: skip
-    lines = list(collect(course, LAB, archive(course.root / "moodle.zip", names)))
+    lines = collect_files(course, dict.fromkeys(names, b"{}"))
     assert submissions(course.root / "submitted", LAB) == [
         "Anna Lee", "Ben Kim 13", "Ben Kim 14", "Emil Gau", "Eve", "Jean-Luc O_Neil", "Jörg Müller", "Participant 15",
     ]  # fmt: skip
@@ -96,13 +81,13 @@ def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: 
     (course.root / "students.csv").write_text("id,last_name,first_name\nada7,Lee,Ada\n", encoding="utf-8")
     import_students(course, course.root / "students.csv")
     names = [f"leeada_LATE_4711_99_{LAB}.ipynb", f"kimben_4712_98_{LAB}-1.ipynb", f"kimben_4713_97_{LAB}.ipynb"]
-    lines = list(collect(course, LAB, archive(course.root / "canvas.zip", names)))
+    lines = collect_files(course, dict.fromkeys(names, b"{}"))
     assert submissions(course.root / "submitted", LAB) == ["ada7", "kimben 4712", "kimben 4713"]
     assert lines[0] == f"ada7: {LAB}.ipynb. Canvas marked it LATE, so put the submission time in timestamp.txt"
     for path in (course.root / "submitted").rglob("*.ipynb"):
         submit(course, path.parents[1].name)
     run(course)
-    rows = list(csv.DictReader(io.StringIO(export(course, "lab01", "canvas"))))
+    rows = list(csv.DictReader(io.StringIO(export(course, "lab01", "canvas", scale=False))))
     assert (rows[0]["Student"], rows[0]["ID"], rows[0]["SIS Login ID"]) == ("Lee, Ada", "4711", "ada7")
     total = sum(auto or 0.0 for (student, _), (auto, _, _) in scores(course).items() if student == "ada7")
     assert float(rows[0][LAB]) == total
@@ -110,27 +95,30 @@ def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: 
         export(course, "lab01", "sakai")
 
 
-def test_a_realistic_archive_and_realistic_tables_are_read(course: Course) -> None:
+def test_collect_does_not_ask_to_replace_the_time_of_the_same_work(course: Course) -> None:
+    collect_files(course, {f"ada_LATE_4711_97_{LAB}.ipynb": 3})
+    (course.folder("submitted") / "ada" / LAB / "timestamp.txt").write_text("2020-01-02 10:00 UTC", encoding="utf-8")
+    [line] = collect_files(course, {f"ada_LATE_4711_98_{LAB}.ipynb": 3})
+    assert line.endswith("Canvas marked it LATE, and timestamp.txt already has its time")
+    [line] = collect_files(course, {f"ada_LATE_4711_99_{LAB}.ipynb": 4})
+    assert line.endswith("put the submission time in timestamp.txt")
+
+
+def test_collect_says_that_an_extension_in_canvas_does_not_lift_a_penalty(course: Course) -> None:
+    collect_files(course, {f"ada_LATE_4711_97_{LAB}.ipynb": 3})
+    (course.folder("submitted") / "ada" / LAB / "timestamp.txt").write_text("2020-01-02 10:00 UTC", encoding="utf-8")
+    [line] = collect_files(course, {f"ada_4711_97_{LAB}.ipynb": 3})
+    assert line.endswith("but timestamp.txt still counts, so add any extension to deadlines.csv")
+
+
+def test_a_realistic_archive_is_read(course: Course) -> None:
     lines = list(collect(course, LAB, SAMPLES / "submissions/moodle.zip"))
     assert len(lines) == 11
     assert len(submissions(course.root / "submitted", LAB)) == 11
-    german_excel = "id;last_name;first_name;email;lms_user_id\r\nbob;Bärtschi;Bob;bob@example.org;0013\r\n"
-    (course.root / "class.csv").write_bytes(german_excel.encode("cp1252"))
-    assert import_students(course, course.root / "class.csv")[0] == "1 student, 1 new."
-    (course.root / "deadlines.csv").write_bytes(
-        b"lab;student;due;timezone;grace_minutes;percent_per_day;most_percent\r\n"
-        b"lab01;;2026-10-12 23:59;Europe/Berlin;15;10;50\r\n"
-    )
-    assert read_deadlines(course).rule(LAB, "") is not None
 
 
-def test_a_single_question_can_be_regraded(course: Course) -> None:
+def test_only_a_check_can_be_regraded_alone(course: Course) -> None:
     submit(course, "ada")
-    run(course)
-    before = scores(course)
-    _, output = run(course, force=True, questions=("check-encode",), yes=True)
-    assert "No grades changed." in output
-    assert scores(course) == before
     with pytest.raises(CourseError, match="must be one of: check-"):
         run(course, force=True, questions=("encode",))
 

@@ -2,19 +2,16 @@
 
 import csv
 import io
-from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, make_course, scores, submit
+from grading_course import LAB, feedback_page, scores, submit, use_formgrader
 from grading_lms import CANVAS_GRADEBOOK, column, enroll, exported, grade, work
-from nbgrader.api import Gradebook
-from rich.console import Console
 
+from autograder.grading.assignments.edits import cells_by_name
 from autograder.grading.course import Course
 from autograder.grading.lms.export import export
 from autograder.grading.lms.group_lists import import_groups
-from autograder.grading.reports.feedback import feedback
 
 pytestmark = pytest.mark.grading
 
@@ -23,10 +20,7 @@ OVERRULED = "check-encode"
 WRITTEN = "reflection-limit"
 
 
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    """Return a course with a late submission, whose 3 automatic points were replaced by 0. It earns 2 elsewhere."""
-    course = make_course(tmp_path / "course")
+def overrule_late_work(course: Course) -> None:
     enroll(course, CANVAS_GRADEBOOK)
     (course.root / "deadlines.csv").write_text(
         "lab,due,timezone,percent_per_day\nlab01,2026-10-12,UTC,10\n", encoding="utf-8"
@@ -35,34 +29,27 @@ def course(tmp_path: Path) -> Course:
     (folder / "timestamp.txt").write_text("2026-10-13 12:00:00 UTC", encoding="utf-8")
     grade(course)
     assert scores(course)[STUDENT, OVERRULED] == (3, None, False)
-    with Gradebook(course.db_url) as book:
-        book.find_grade(OVERRULED, LAB, LAB, STUDENT).manual_score = 0
-        book.find_grade(WRITTEN, LAB, LAB, STUDENT).manual_score = 2
-        book.db.commit()
-    return course
+    use_formgrader(course, STUDENT, OVERRULED, 0)
+    use_formgrader(course, STUDENT, WRITTEN, 2)
 
 
-def exported_points(course: Course, title: str) -> float:
-    return float(column(exported(course), "student", title)[STUDENT])
+@pytest.fixture
+def course(saved_courses) -> Course:
+    """Return a course with a late submission, whose 3 automatic points were replaced by 0. It earns 2 elsewhere."""
+    return saved_courses.restore(overrule_late_work)
 
 
-def test_a_manual_zero_replaces_the_automatic_score_in_the_export(course: Course) -> None:
-    assert exported_points(course, "lab01_raw") == 2
+def test_a_manual_zero_replaces_the_automatic_score_in_the_export_and_the_late_penalty(course: Course) -> None:
+    (row,) = (row for row in exported(course) if row["student"] == STUDENT)
+    assert [float(row[f"lab01_{title}"]) for title in ("raw", "penalty", "final")] == [2, 0.2, 1.8]
     assert float(column(exported(course, "canvas"), "ID", f"{LAB} (88123)")["5001"]) == 1.8
     questions = list(csv.DictReader(io.StringIO(export(course, "lab01", by_question=True))))
     assert column(questions, "student", f"lab01:{OVERRULED} (max 4)")[STUDENT] == "0"
 
 
-def test_a_manual_zero_replaces_the_automatic_score_in_the_late_penalty(course: Course) -> None:
-    assert exported_points(course, "lab01_penalty") == 0.2
-    assert exported_points(course, "lab01_final") == 1.8
-
-
 @pytest.mark.extended
 def test_a_manual_zero_replaces_the_automatic_score_in_the_feedback(course: Course) -> None:
-    feedback(course, LAB, Console(quiet=True))
-    page = (course.folder("feedback") / STUDENT / LAB / f"{LAB}.html").read_text(encoding="utf-8")
-    assert "(Score: 1.8 / 36.0)" in page
+    assert "(Score: 1.8 / 36.0)" in feedback_page(course, STUDENT)
 
 
 def test_a_manual_zero_is_kept_and_flagged_for_review_when_the_automatic_score_changes(course: Course) -> None:
@@ -80,12 +67,10 @@ def test_a_manual_zero_replaces_the_automatic_score_of_every_group_member(course
 
 @pytest.mark.extended
 def test_a_manual_zero_is_flagged_when_the_points_change_and_returns_with_a_removed_cell(course: Course) -> None:
-    with Gradebook(course.db_url) as book:
-        book.find_grade(WRITTEN, LAB, LAB, STUDENT).manual_score = 0
-        book.db.commit()
+    use_formgrader(course, STUDENT, WRITTEN, 0)
     path = course.root / "solutions" / LAB / f"{LAB}.ipynb"
     notebook = nbformat.read(path, as_version=4)
-    (answer,) = [cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == WRITTEN]
+    answer = cells_by_name(notebook)[WRITTEN]
     answer.metadata.nbgrader.points = 5
     nbformat.write(notebook, path)
     grade(course)

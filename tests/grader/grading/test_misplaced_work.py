@@ -12,7 +12,7 @@ from lab_notebooks import released as released_lab
 from nbformat import NotebookNode, v4
 
 from autograder.builder.convert import name_cells
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import Course
@@ -33,7 +33,6 @@ Change = Callable[[list[NotebookNode], int], object]  # takes the cells and the 
 def source(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Source]:
     with open_source(make_course(tmp_path_factory.mktemp("misplaced")), LAB) as source:
         yield source
-    close_judge_process()
 
 
 def index_of(notebook: NotebookNode, name: str) -> int:
@@ -142,8 +141,7 @@ def test_code_that_the_check_cannot_see_is_a_reason_for_review(source: Source, p
     assert b"return b''" in result.job.notebook
 
 
-def test_review_reasons_are_recorded_and_an_untouched_lab_scores_zero_without_review(tmp_path_factory) -> None:
-    course: Course = make_course(tmp_path_factory.mktemp("doubts"))
+def test_review_reasons_are_recorded_and_an_untouched_lab_scores_zero_without_review(course: Course) -> None:
     submit(course, "untouched", do="other")
     (submit(course, "document", do="other") / "answers.pdf").touch()
     notebook = released()
@@ -182,6 +180,7 @@ def test_lost_points_are_held_only_if_the_solution_depends_on_a_cell_that_failed
     assert [grade.points for grade in reviewed] == [None if held else 1.0, 4.0]
 
 
+@pytest.mark.in_ci("getpass", "only_at_home")
 @pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.usefixtures("bubblewrap")

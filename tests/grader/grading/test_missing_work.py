@@ -3,14 +3,13 @@
 from pathlib import Path
 
 import pytest
+from course_folders import ds101
 from grading_course import LAB, make_course, submit
 from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, work
-from typer.testing import CliRunner
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.group_lists import import_groups
 from autograder.grading.lms.missing_work import give_zeros
-from ds101.cli import app
 
 pytestmark = pytest.mark.grading
 NAMES = ("ida", "ben", "cy", "di")
@@ -29,37 +28,32 @@ def zeros(course: Course) -> set[str]:
     return {row["student"] for row in exported(course) if row["lab01_final"] == "0"}
 
 
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    course = make_course(tmp_path / "course")
+def grade_ida(course: Course) -> None:
     set_rules(course, "lab01,,2020-10-12,UTC")
     enroll(course, gradebook())
     collect_files(course, {f"doeida_5001_1_{NOTEBOOK}": 4})
     grade(course)
-    return course
 
 
-def test_a_zero_is_exported_until_work_arrives_or_it_is_withdrawn(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def ds101(*arguments: str) -> str:
-        result = CliRunner().invoke(app, arguments, catch_exceptions=False)
-        assert result.exit_code == 0, result.output
-        return result.output
+@pytest.fixture
+def course(saved_courses) -> Course:
+    return saved_courses.restore(grade_ida)
 
-    monkeypatch.chdir(course.root)
+
+@pytest.mark.slow
+def test_a_zero_is_exported_until_work_arrives_or_it_is_withdrawn(course: Course) -> None:
     assert zeros(course) == set()
     for _ in range(2):
-        assert f"{LAB}: ben, cy, di." in ds101("zero-missing", "lab01")
+        assert f"{LAB}: ben, cy, di." in ds101(course.root, "zero-missing", "lab01").output
     expected = {"ida": "4", "ben": "0", "cy": "0", "di": "0"}
     assert column(exported(course, "canvas"), "SIS Login ID", f"{LAB} (88)") == expected
-    assert "with 1 page." in ds101("feedback", "lab01", "--format", "canvas")
+    assert "with 1 page." in ds101(course.root, "feedback", "lab01", "--format", "canvas").output
 
     collect_files(course, {f"doeben_5002_2_{NOTEBOOK}": 3})
     assert zeros(course) == {"cy", "di"}
     grade(course)
     assert column(exported(course), "student", "lab01_final") == expected | {"ben": "3"}
-    ds101("zero-missing", "lab01", "--undo")
+    ds101(course.root, "zero-missing", "lab01", "--undo")
     assert zeros(course) == set()
 
 

@@ -11,12 +11,12 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from autograder.grading.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
 from autograder.grading.course import CourseError
-from autograder.grading.dates import parse_datetime
 from autograder.grading.lms.class_lists import read_class_list
-from autograder.grading.names import safe_id
-from autograder.grading.spreadsheet import DELIMITERS, read_table
+from autograder.grading.parsing.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
+from autograder.grading.parsing.dates import parse_datetime
+from autograder.grading.parsing.names import safe_id
+from autograder.grading.parsing.spreadsheet import DELIMITERS, read_table
 
 pytestmark = pytest.mark.grading
 

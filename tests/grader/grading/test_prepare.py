@@ -17,6 +17,7 @@ from grading_course import LAB, make_course, released, submit
 from nbformat import NotebookNode
 from nbgrader.utils import compute_checksum
 
+from autograder.grading.assignments.edits import cells_by_name
 from autograder.grading.assignments.questions import questions_of, seed_for
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import Course, CourseError, open_course
@@ -26,8 +27,6 @@ from autograder.grading.submissions.prepare import Prepared, Refused, prepare
 pytestmark = pytest.mark.grading
 MANY_CELLS = b'{"nbformat": 4, "cells": [' + b"{}," * 1500 + b"{}]}"
 OVERSIZED = b" " * (submission_files.MAX_NOTEBOOK_BYTES + 1)
-LOCKED = ("check-encode", "check-decoder", "check-exchange", "check-serve")
-KNOWN = {*LOCKED, "encode", "decoder", "exchange", "serve"}
 
 
 @pytest.fixture(scope="module")
@@ -47,13 +46,15 @@ def student(request: pytest.FixtureRequest) -> str:
     return "".join(letter for letter in request.node.name if letter in string.ascii_letters)[:100]
 
 
-def prepared(source: Source, student: str) -> tuple[NotebookNode, Prepared]:
-    """Prepare a submission, assert that its notebook is valid with intact locked cells, and return both."""
+def prepared(source: Source, student: str, work: NotebookNode | dict | None = None) -> tuple[NotebookNode, Prepared]:
+    """Submit any `work` and prepare it, assert that the notebook is valid with intact locked cells, and return both."""
+    if work:
+        submit(source.course, student, notebook=json.dumps(work).encode())
     result = prepare(source, student)
     assert isinstance(result, Prepared), result.reason
     notebook = nbformat.reads(result.job.notebook.decode(), as_version=4)
     nbformat.validate(notebook)
-    cells = {name: cell for cell in notebook.cells if (name := cell.metadata.get("nbgrader", {}).get("grade_id"))}
+    cells = cells_by_name(notebook)
     for name, cell in source.released_cells.items():
         if cell.metadata.nbgrader.locked:
             assert cells[name].source == cell.source
@@ -71,25 +72,18 @@ def cell_of(notebook: NotebookNode, name: str) -> NotebookNode:
     return next(cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == name)
 
 
-def test_an_unchanged_release_becomes_a_job_without_notes(course: Course, source: Source, student: str) -> None:
-    submit(course, student)
-    notebook, result = prepared(source, student)
+def test_an_unchanged_release_becomes_a_job_without_hidden_tests(source: Source, student: str) -> None:
+    notebook, result = prepared(source, student, released())
     assert result.notes == ()
     assert [cell.source for cell in notebook.cells] == [cell.source for cell in released().cells]
-
-
-def test_a_job_contains_no_hidden_tests(course: Course, source: Source, student: str) -> None:
-    submit(course, student)
-    _, result = prepared(source, student)
     assert b"2081, 1" not in result.job.notebook
     assert b"HIDDEN" not in result.job.notebook
 
 
-def test_a_deleted_test_cell_is_restored_after_its_task(course: Course, source: Source, student: str) -> None:
+def test_a_deleted_test_cell_is_restored_after_its_task(source: Source, student: str) -> None:
     notebook = released()
     notebook.cells.remove(cell_of(notebook, "check-decoder"))
-    submit(course, student, notebook=notebook)
-    restored, result = prepared(source, student)
+    restored, result = prepared(source, student, notebook)
     names = [cell.metadata.get("nbgrader", {}).get("grade_id") for cell in restored.cells]
     assert names.index("check-decoder") == names.index("decoder") + 1
     assert result.notes == ("The cell check-decoder was missing and has been restored.",)
@@ -107,11 +101,10 @@ def test_a_locked_cell_of_an_earlier_release_is_not_an_edit(course: Course, sour
     assert b"An earlier release" not in prepared.job.notebook
 
 
-def test_an_edited_test_cell_is_restored(course: Course, source: Source, student: str) -> None:
+def test_an_edited_test_cell_is_restored(source: Source, student: str) -> None:
     notebook = released()
     cell_of(notebook, "check-decoder").source = "30"
-    submit(course, student, notebook=notebook)
-    _, result = prepared(source, student)
+    _, result = prepared(source, student, notebook)
     assert result.notes == ("The locked cell check-decoder was edited and has been restored.",)
 
 
@@ -124,46 +117,40 @@ def test_an_edited_test_cell_is_restored(course: Course, source: Source, student
     ],
     ids=str,
 )  # fmt: skip
-def test_changed_cell_metadata_is_restored(
-    course: Course, source: Source, student: str, settings: dict[str, object]
-) -> None:
+def test_changed_cell_metadata_is_restored(source: Source, student: str, settings: dict[str, object]) -> None:
     notebook = released()
     for name in ("check-decoder", "decoder", "reflection-limit"):
         cell_of(notebook, name).metadata.nbgrader.update(settings)
-    submit(course, student, notebook=json.dumps(notebook).encode())
-    prepared(source, student)
+    prepared(source, student, notebook)
 
 
-def test_a_changed_cell_type_is_restored(course: Course, source: Source, student: str) -> None:
+def test_a_changed_cell_type_is_restored(source: Source, student: str) -> None:
     notebook = released()
     for name, kind in (("check-decoder", "markdown"), ("reflection-limit", "code"), ("encode", "raw")):
         cell_of(notebook, name)["cell_type"] = kind
-    submit(course, student, notebook=json.dumps(notebook).encode())
-    repaired, result = prepared(source, student)
+    repaired, result = prepared(source, student, notebook)
     assert cell_of(repaired, "check-decoder").cell_type == "code"
     assert cell_of(repaired, "reflection-limit").cell_type == "markdown"
     assert cell_of(repaired, "encode").source == cell_of(released(), "encode").source
     assert len(result.notes) == 3
 
 
-def test_the_last_of_several_cells_with_the_same_name_counts(course: Course, source: Source, student: str) -> None:
+def test_the_last_of_several_cells_with_the_same_name_counts(source: Source, student: str) -> None:
     notebook = released()
     duplicate = copy.deepcopy(cell_of(notebook, "encode"))
     duplicate.source, duplicate.id = "def encode(message): return b''", "another"
     notebook.cells.append(duplicate)
-    submit(course, student, notebook=notebook)
-    single, result = prepared(source, student)
+    single, result = prepared(source, student, notebook)
     assert cell_of(single, "encode").source == duplicate.source
     assert result.notes == ("Several cells are named encode, so the last one that contains work counts.",)
 
 
-def test_a_cell_with_an_unknown_name_becomes_a_plain_cell(course: Course, source: Source, student: str) -> None:
+def test_a_cell_with_an_unknown_name_becomes_a_plain_cell(source: Source, student: str) -> None:
     notebook = released()
     extra = nbformat.v4.new_code_cell("1 / 0")
     extra.metadata.nbgrader = cell_of(notebook, "check-serve").metadata.nbgrader | {"grade_id": "my-own", "points": 99}
     notebook.cells.append(extra)
-    submit(course, student, notebook=notebook)
-    plain, _ = prepared(source, student)
+    plain, _ = prepared(source, student, notebook)
     assert "nbgrader" not in plain.cells[-1].metadata
 
 
@@ -199,10 +186,9 @@ def test_a_missing_notebook_is_reported_with_the_files_that_were_submitted(
     assert refused(source, student) == f"The submission has no notebook for {LAB}. It contains do.txt, lab01.txt."
 
 
-def test_a_version_3_notebook_is_read(course: Course, source: Source, student: str) -> None:
+def test_a_version_3_notebook_is_read(source: Source, student: str) -> None:
     old = nbformat.convert(released(), 3)
-    submit(course, student, notebook=json.dumps(old).encode())
-    prepared(source, student)
+    prepared(source, student, old)
 
 
 @pytest.mark.parametrize(
@@ -219,12 +205,11 @@ def test_a_version_3_notebook_is_read(course: Course, source: Source, student: s
     ],
     ids=range(15),
 )  # fmt: skip
-def test_a_malformed_cell_does_not_prevent_grading(course: Course, source: Source, student: str, cell: object) -> None:
+def test_a_malformed_cell_does_not_prevent_grading(source: Source, student: str, cell: object) -> None:
     raw = json.loads(nbformat.writes(released()))
     raw["cells"].insert(3, cell)
     raw["metadata"] = {"kernelspec": {"name": "bash"}, "language_info": 3}
-    submit(course, student, notebook=json.dumps(raw).encode())
-    notebook, result = prepared(source, student)
+    notebook, result = prepared(source, student, raw)
     assert notebook.metadata.kernelspec.name == "python3"
     assert b"text/html" not in result.job.notebook
 
@@ -379,7 +364,7 @@ def test_a_file_with_an_unprintable_name_is_left_out(course: Course, source: Sou
     assert len(result.notes) == 2
 
 
-def test_a_student_folder_with_an_unprintable_name_is_listed_separately(course: Course, tmp_path: Path) -> None:
+def test_a_student_folder_with_an_unprintable_name_is_listed_separately(tmp_path: Path) -> None:
     for name in (b"ada", b"\xff", b"red\x1b[31m"):
         Path(os.fsdecode(os.fsencode(tmp_path) + b"/" + name), LAB).mkdir(parents=True)
     assert submission_files.submissions(tmp_path, LAB) == ["ada"]

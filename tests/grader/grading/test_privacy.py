@@ -12,7 +12,7 @@ from traitlets.config import Config
 from autograder.grading.course import open_course
 from autograder.grading.discovery import is_collected
 from autograder.grading.doctor import examine_setup
-from autograder.grading.privacy import make_course_private
+from autograder.grading.files.privacy import make_course_private
 
 pytestmark = pytest.mark.grading
 

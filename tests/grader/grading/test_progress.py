@@ -28,6 +28,6 @@ def test_the_estimate_begins_after_the_first_round(graded, waiting, expected):
 def test_submissions_that_were_already_graded_do_not_shorten_the_estimate(capsys, monkeypatch):
     monkeypatch.setattr(progress, "time", SimpleNamespace(monotonic=iter([0, 120, 700]).__next__))
     with showing_progress("lab11", 100, workers=2) as update:
-        update(Tally(already_graded=88, graded=2))
-        update(Tally(already_graded=88, graded=12))
+        update(Tally(already_graded=["ada"] * 88, graded=2))
+        update(Tally(already_graded=["ada"] * 88, graded=12))
     assert capsys.readouterr().err.splitlines() == ["lab11: 90 of 100, about 10 minutes left", "lab11: 100 of 100"]

@@ -3,14 +3,12 @@
 import ast
 import re
 import shutil
-from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, ROOT, make_course, released, run, solved, submit
-from rich.console import Console
+from grading_course import LAB, ROOT, feedback_page, released, run, solved, submit
 
-from autograder.grading.reports.feedback import feedback
+from autograder.grading.course import Course
 from autograder.grading.reports.public_solutions import find_copies
 from autograder.grading.reports.report import write_report
 from autograder.mutants import designs
@@ -47,8 +45,7 @@ def test_identical_solutions_of_short_tasks_are_not_flagged() -> None:
 
 
 @pytest.mark.extended
-def test_the_report_lists_copies_and_the_feedback_names_the_tasks(tmp_path: Path) -> None:
-    course = make_course(tmp_path / "course")
+def test_the_report_lists_copies_and_the_feedback_names_the_tasks(course: Course) -> None:
     source = nbformat.read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)
     submit(course, "ada", notebook=solved(released(), source, {"encode", "decoder", "exchange", "serve"}))
     notebook = released()
@@ -65,8 +62,7 @@ def test_the_report_lists_copies_and_the_feedback_names_the_tasks(tmp_path: Path
     ]
     assert '"name">cyd' not in report
 
-    assert feedback(course, "lab01", Console(quiet=True))
-    page = (course.folder("feedback") / "cyd" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
+    page = feedback_page(course, "cyd")
     assert '<a href="#check-encode">Task 1 · Encode a message</a> (Score:' in page
     assert '<a href="#comment-encode">Comment on Task 1 · Encode a message</a>' in page
     assert '<a href="#reflection-limit">Reflection: limit</a>' in page

@@ -2,22 +2,20 @@
 
 import csv
 import io
-from pathlib import Path
 
 import pytest
-from grading_course import LAB, make_course, released
+from grading_course import LAB, released
 from grading_lms import CANVAS_GRADEBOOK, NOTEBOOK, collect_files, enroll, exported, grade
 from nbgrader.api import Gradebook
 
-from autograder.grading.course import CourseError
+from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.export import export
 
 pytestmark = pytest.mark.grading
 
 
 @pytest.mark.extended
-def test_questions_add_up_to_the_raw_score_and_unfinished_ones_are_empty(tmp_path: Path) -> None:
-    course = make_course(tmp_path / "course")
+def test_questions_add_up_to_the_raw_score_and_unfinished_ones_are_empty(course: Course) -> None:
     enroll(course, CANVAS_GRADEBOOK.replace("Vogl, Ida", "=Vogl, Ida"))
     collect_files(course, {f"a_{user}_70_{NOTEBOOK}": 3 for user in (5001, 5002, 5003)})
     grade(course)

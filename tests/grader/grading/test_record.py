@@ -1,17 +1,16 @@
 """The judge's results are stored in the gradebook as stock nbgrader would store them, and in the graded notebook."""
 
-import copy
 from collections.abc import Iterator
 from dataclasses import replace
-from pathlib import Path
 
 import nbformat
 import nbgrader.api
 import pytest
-from grading_course import LAB, make_course, recorded, released, scores, submit
+from grading_course import LAB, recorded, released, scores, submit, use_formgrader
 from grading_fake import fake_grade, with_fake_outputs
 from nbformat import NotebookNode
 
+from autograder.grading.assignments.edits import cells_by_name
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import Gradebook, open_gradebook
@@ -22,11 +21,6 @@ from autograder.grading.submissions.record import Recorder
 from autograder.jobs import Result
 
 pytestmark = pytest.mark.grading
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 @pytest.fixture
@@ -60,34 +54,31 @@ def judged(recorder: Recorder, student: str, notebook: NotebookNode | None = Non
 def graded_cells(course: Course, student: str) -> dict[str, NotebookNode]:
     notebook = nbformat.read(course.root / "autograded" / student / LAB / f"{LAB}.ipynb", as_version=4)
     nbformat.validate(notebook)
-    return {name: cell for cell in notebook.cells if (name := cell.metadata.get("nbgrader", {}).get("grade_id"))}
+    return cells_by_name(notebook)
 
 
 def answered(text: str = "Because of the deadline.") -> NotebookNode:
     notebook = released()
-    for cell in notebook.cells:
-        if cell.metadata.get("nbgrader", {}).get("grade_id") == "reflection-patience":
-            cell.source = text
+    cells_by_name(notebook)["reflection-patience"].source = text
     return notebook
 
 
 def test_scores_come_from_the_judge_and_written_answers_need_review(recorder: Recorder, course: Course) -> None:
-    _, result = judged(recorder, "ada", answered())
-    recorder.save(*judged(recorder, "ada", answered()))
+    prepared, result = judged(recorder, "ada", answered())
+    recorder.save(prepared, result)
     grades = {grade.grade_id: grade.points for grade in result.grades}
     actual = {name: score for (_, name), score in scores(course).items()}
     assert {name: actual[name] for name in grades} == {name: (points, None, False) for name, points in grades.items()}
     assert actual["reflection-patience"] == (None, None, True)
     assert actual["reflection-limit"] == (0.0, None, False)  # The answer is blank.
-
-
-def test_a_blank_answer_gets_a_no_response_comment(recorder: Recorder, course: Course) -> None:
-    recorder.save(*judged(recorder, "ada", answered()))
     with nbgrader.api.Gradebook(course.db_url) as book:
         comments = {
             name: book.find_comment(name, LAB, LAB, "ada").comment for name in ("encode", "reflection-patience")
         }
     assert comments == {"encode": "No response.", "reflection-patience": None}
+    once = (scores(course), recorded(course))
+    recorder.save(prepared, result)
+    assert (scores(course), recorded(course)) == once
 
 
 def test_verdicts_seeds_and_notes_are_stored(recorder: Recorder, course: Course) -> None:
@@ -154,12 +145,8 @@ def test_a_manual_grade_is_kept_and_is_flagged_for_review_after_a_change(recorde
     prepared, result = judged(recorder, "ada", answered())
     recorder.save(prepared, result)
     manual_scores = {"check-encode": 3.5, "check-decoder": 7.0, "reflection-patience": 2.0}
-    with nbgrader.api.Gradebook(course.db_url) as book:
-        for name, score in manual_scores.items():
-            grade = book.find_grade(name, LAB, LAB, "ada")
-            grade.manual_score, grade.needs_manual_grade = score, False
-        book.find_comment("reflection-patience", LAB, LAB, "ada").manual_comment = "well said"
-        book.db.commit()
+    for name, score in manual_scores.items():
+        use_formgrader(course, "ada", name, score, "well said" if name == "reflection-patience" else "")
 
     def needing_review() -> set[str]:
         actual = {name: row for (_, name), row in scores(course).items() if name in manual_scores}
@@ -171,7 +158,7 @@ def test_a_manual_grade_is_kept_and_is_flagged_for_review_after_a_change(recorde
     recorder.save(prepared, replace(result, grades=(replace(result.grades[0], points=None), *result.grades[1:])))
     assert needing_review() == {"check-encode"}
     recorder.save(replace(prepared, digest="of something else"), result)
-    assert needing_review() == set(manual_scores)
+    assert needing_review() == {"check-encode", "check-decoder"}  # The written answer is the same.
     with nbgrader.api.Gradebook(course.db_url) as book:
         assert book.find_comment("reflection-patience", LAB, LAB, "ada").comment == "well said"
 
@@ -223,7 +210,7 @@ def test_the_autograded_folder_has_only_the_current_submissions_files(recorder: 
     assert (graded / f"{LAB}.ipynb").stat().st_mode & 0o777 == 0o444
     with nbgrader.api.Gradebook(course.db_url) as book:
         assert str(book.find_submission(LAB, "ada").timestamp) == "2026-10-12 10:00:00"
-    assert (graded / "timestamp.txt").read_text(encoding="utf-8") == "2026-10-12 10:00:00 UTC\n"
+    assert (graded / "timestamp.txt").read_text(encoding="utf-8") == "2026-10-12 12:00 +0200\n"
 
 
 def test_submitted_markup_files_are_renamed_to_text_but_the_labs_images_are_not(
@@ -285,21 +272,10 @@ def test_an_ambiguous_timestamp_is_reported_with_both_readings(recorder: Recorde
     assert "The day and month are ambiguous: it may be 2026-10-12 or 2026-12-10." in note
 
 
-def test_recording_twice_changes_nothing(recorder: Recorder, course: Course) -> None:
-    prepared, result = judged(recorder, "ada", answered())
-    recorder.save(prepared, result)
-    once = (scores(course), recorded(course))
-    recorder.save(prepared, result)
-    assert (scores(course), recorded(course)) == once
-
-
 def test_the_gradebook_is_updated_when_the_lab_changes(course: Course, book: Gradebook) -> None:
     notebook = nbformat.read(course.root / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)
-    changed = copy.deepcopy(notebook)
-    next(cell for cell in changed.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == "reflection-limit")[
-        "metadata"
-    ]["nbgrader"]["points"] = 5
-    nbformat.write(changed, course.root / "solutions" / LAB / f"{LAB}.ipynb")
+    cells_by_name(notebook)["reflection-limit"].metadata.nbgrader.points = 5
+    nbformat.write(notebook, course.root / "solutions" / LAB / f"{LAB}.ipynb")
     with open_source(course, LAB) as source:
         register(source, book)
     with nbgrader.api.Gradebook(course.db_url) as stock:

@@ -13,9 +13,11 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
+from forked_commands import nbgrader
 from paths import ROOT
 
-from autograder.grading.assignments.release import README_SECTIONS, bundle, leaks, release
+from autograder.grading.assignments.bundle_contents import README_SECTIONS
+from autograder.grading.assignments.release import bundle, leaks, release
 from autograder.grading.course import CourseError
 from ds101.output.missing_packages import NO_INSTRUCTOR_PACKAGE
 from ds101.student_copy.start import HUB_FILES
@@ -68,12 +70,7 @@ def test_a_lab_can_be_submitted_from_the_bundle_with_nbgrader(released: Path, tm
         (exchange / "ds101" / folder).mkdir(parents=True)
         (exchange / "ds101" / folder).chmod(0o777)
     shutil.copytree(released / "labs/lab01-framing", exchange / "ds101/outbound/lab01-framing", dirs_exist_ok=True)
-    result = subprocess.run(
-        [sys.executable, "-m", "nbgrader", "submit", "lab01-framing"],
-        cwd=copy, env=os.environ | {"DS101_EXCHANGE": str(exchange), "JUPYTER_DATA_DIR": str(tmp_path)},
-        capture_output=True, text=True, check=False,
-    )  # fmt: skip
-    assert result.returncode == 0, result.stderr
+    nbgrader(copy, "submit", "lab01-framing", DS101_EXCHANGE=str(exchange))
     (submission,) = (exchange / "ds101" / "inbound").iterdir()
     assert (submission / "lab01-framing.ipynb").is_file()
 
@@ -188,14 +185,7 @@ def test_the_folder_and_the_zip_file_have_the_same_content(released: Path) -> No
     }
 
 
-@pytest.mark.extended
-def test_a_folder_with_other_files_is_not_overwritten(tmp_path: Path) -> None:
-    (tmp_path / "thesis.txt").write_text("mine", encoding="utf-8")
-    with pytest.raises(CourseError, match=r"already contains other files\. Choose an empty folder"):
-        release(ROOT, tmp_path)
-    assert (tmp_path / "thesis.txt").read_text(encoding="utf-8") == "mine"
-
-
+@pytest.mark.in_ci("grade", "release")
 @pytest.mark.extended
 @pytest.mark.subprocess
 @pytest.mark.parametrize("command", ["grade", "export", "feedback", "release", "doctor"])

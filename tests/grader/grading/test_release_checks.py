@@ -19,7 +19,7 @@ from paths import ROOT
 from rich.console import Console
 from traitlets.config import Config
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.grading.assignments.regions import configured_markers, marker_problems, split_cell
 from autograder.grading.assignments.release import release
 from autograder.grading.course import CourseError, open_course
@@ -192,12 +192,16 @@ def test_the_bundle_has_the_visible_files_but_no_image_from_a_model_answer(root)
         release(root)
 
 
-def test_the_clone_is_never_replaced_by_the_bundle(root):
+def test_neither_the_clone_nor_a_folder_with_other_files_is_replaced_by_the_bundle(root):
     write_source(root)
     generate(root)
-    with pytest.raises(CourseError, match="already contains other files"):
-        release(root, root)
+    (papers := root.with_name("papers")).mkdir()
+    (papers / "thesis.txt").write_bytes(b"mine")
+    for folder in (root, papers):
+        with pytest.raises(CourseError, match=r"already contains other files\. Choose an empty folder"):
+            release(root, folder)
     assert (root / "solutions/quiz/quiz.ipynb").is_file()
+    assert files_in(papers) == {"thesis.txt": b"mine"}
 
 
 def test_a_failed_rebuild_keeps_the_released_folder(root):
@@ -218,7 +222,7 @@ class SandboxWorkers:
 @pytest.mark.extended
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
-def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root, request):
+def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root):
     def run():
         with patch("autograder.grading.grade.open_workers", lambda *_, **__: nullcontext(SandboxWorkers())):
             assert grade(open_course(root), "quiz", Options(), execute, Console(file=io.StringIO()), lambda _: True)
@@ -226,7 +230,6 @@ def test_an_assignment_with_a_hidden_file_is_graded_and_then_gets_a_task(root, r
             submission = book.find_submission("quiz", "ada")
             return submission.score, submission.max_score
 
-    request.addfinalizer(close_judge_process)
     test = hidden("assert majority(4) == int(open('hidden/expected.txt').read())")
     write_source(root, test, files={"hidden/expected.txt": "3"})
     answer = [cell("majority", "def majority(n): return n // 2 + 1", solution=True), cell("test", "", grade=True)]

@@ -3,24 +3,21 @@
 CI tests one point of each command, and the soak tests all points with all faults.
 """
 
-from __future__ import annotations
-
-import os
 import re
 import shutil
 import sqlite3
-import subprocess
-import sys
 import zipfile
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import NamedTuple
 
-import nbformat
 import pytest
-from faulty_commands import FAULTS, Commands, Run, command_server
+from course_folders import ds101
+from faulty_commands import FAULTS, Run, run_command
+from forked_commands import nbgrader
 from nbformat import v4
+from nbgrader_assignments import cell, write
 
 pytestmark = [pytest.mark.extended, pytest.mark.grading, pytest.mark.sandbox]
 
@@ -56,13 +53,7 @@ SCENARIOS = {
 
 
 @pytest.fixture(scope="module")
-def commands() -> Iterator[Commands]:
-    with command_server() as server:
-        yield server
-
-
-@pytest.fixture(scope="module")
-def courses(commands: Commands, tmp_path_factory: pytest.TempPathFactory) -> Path:
+def courses(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a folder with a copy of one course at each stage of an assignment, and the files to import."""
     root = tmp_path_factory.mktemp("courses")
     course = root / "course"
@@ -74,7 +65,8 @@ def courses(commands: Commands, tmp_path_factory: pytest.TempPathFactory) -> Pat
     write_download(root / "second.zip", course, {"A": (11, "2 * n"), "B": (14, "n + n"), "C": (15, "2 * n")})
 
     def advance(stage: str, *steps: str) -> None:
-        commands.succeed(course, *steps)
+        for step in steps:
+            ds101(course, *step.split())
         shutil.copytree(course, root / stage)
 
     advance("listed", "students ../list.csv")
@@ -93,23 +85,15 @@ def courses(commands: Commands, tmp_path_factory: pytest.TempPathFactory) -> Pat
 
 
 def create_assignment(course: Path) -> None:
-    def metadata(name: str, **fields: object) -> dict[str, object]:
-        defaults = {"grade_id": name, "schema_version": 3, "grade": False, "solution": False, "locked": False}
-        return {"nbgrader": defaults | fields}
-
     cells = [
-        v4.new_code_cell(SOLUTION, metadata=metadata("double", solution=True)),
-        v4.new_code_cell("assert double(2) == 4", metadata=metadata("test", grade=True, locked=True, points=8)),
-        v4.new_markdown_cell("It adds.", metadata=metadata("why", grade=True, solution=True, points=2)),
+        cell("double", SOLUTION, solution=True),
+        cell("test", "assert double(2) == 4", grade=True, locked=True, points=8),
+        cell("why", "It adds.", new=v4.new_markdown_cell, grade=True, solution=True, points=2),
     ]
-    kernel = {"kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}}
-    (course / "source/ps1").mkdir(parents=True)
-    nbformat.write(v4.new_notebook(cells=cells, metadata=kernel), course / "source/ps1/ps1.ipynb")
+    write(course / "source/ps1/ps1.ipynb", cells)
     (course / "source/ps1/data.txt").write_text("1, 2, 3, 4, 5, 6", encoding="utf-8")
     (course / "nbgrader_config.py").write_text('c.CourseDirectory.course_id = "test"\n', encoding="utf-8")
-    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"  # nbgrader runs `alembic`.
-    command = [sys.executable, "-m", "nbgrader", "generate_assignment", "ps1"]
-    subprocess.run(command, cwd=course, env=os.environ | {"PATH": path}, check=True, capture_output=True)
+    nbgrader(course, "generate_assignment", "ps1")
 
 
 def write_download(path: Path, course: Path, uploads: dict[str, tuple[int, str]]) -> None:
@@ -127,7 +111,7 @@ def fresh_copy(courses: Path, stage: str) -> Path:
     return shutil.copytree(courses / stage, courses / "course")
 
 
-def state(commands: Commands, course: Path) -> dict[str, object]:
+def state(course: Path) -> dict[str, object]:
     """Return the files and the grades of a course, without the IDs and times that differ between two runs."""
     result: dict[str, object] = {}
     for path in sorted(course.rglob("*")):
@@ -142,27 +126,27 @@ def state(commands: Commands, course: Path) -> dict[str, object]:
             result[name] = path.read_bytes()
     with closing(sqlite3.connect(course / "gradebook.db")) as gradebook:
         result["gradebook"] = gradebook.execute(GRADEBOOK).fetchall()
-    result["export"] = commands.run(course, "export --by-question").output
+    result["export"] = ds101(course, "export", "--by-question").output
     return result
 
 
 def last_write(run: Run, pattern: str) -> int:
-    return max(point for point, write in enumerate(run.writes) if re.search(pattern, write))
+    return max(point for point, description in enumerate(run.writes) if re.search(pattern, description))
 
 
-def problems(commands: Commands, courses: Path, scenario: Scenario, fault: str, *, everywhere: bool) -> Iterator[str]:
+def problems(courses: Path, scenario: Scenario, fault: str, *, everywhere: bool) -> Iterator[str]:
     """Interrupt and repeat a command, and describe each way in which the result is not that of an uninterrupted run."""
     course = fresh_copy(courses, scenario.course)
-    undisturbed = commands.run(course, scenario.command)
+    undisturbed = run_command(course, scenario.command)
     assert undisturbed.status == 0, undisturbed.output
     assert undisturbed.writes
-    expected = state(commands, course)
+    expected = state(course)
     for point in range(len(undisturbed.writes)) if everywhere else [last_write(undisturbed, scenario.write)]:
         fresh_copy(courses, scenario.course)
-        interrupted = commands.run(course, scenario.command, fault, point)
+        interrupted = run_command(course, scenario.command, fault, point)
         assert everywhere or interrupted.status != 0
-        repeated = commands.run(course, scenario.command)
-        actual = state(commands, course)
+        repeated = run_command(course, scenario.command)
+        actual = state(course)
         place = f"{fault} at write {point} ({undisturbed.writes[point]})"
         if "Traceback" in interrupted.output:
             yield f"{place}: {interrupted.output[-1500:]}"
@@ -174,24 +158,22 @@ def problems(commands: Commands, courses: Path, scenario: Scenario, fault: str, 
 
 
 @pytest.mark.parametrize("name", [name for name, scenario in SCENARIOS.items() if scenario.fault])
-def test_a_repeated_command_completes_an_interrupted_one(commands: Commands, courses: Path, name: str) -> None:
+def test_a_repeated_command_completes_an_interrupted_one(courses: Path, name: str) -> None:
     scenario = SCENARIOS[name]
-    assert not "\n".join(problems(commands, courses, scenario, scenario.fault, everywhere=False))
+    assert not "\n".join(problems(courses, scenario, scenario.fault, everywhere=False))
 
 
 @pytest.mark.soak
 @pytest.mark.sample(9)
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=SCENARIOS)
-def test_a_command_can_be_interrupted_at_every_write(
-    commands: Commands, courses: Path, scenario: Scenario, fault: str
-) -> None:
-    if found := list(problems(commands, courses, scenario, fault, everywhere=True)):
+def test_a_command_can_be_interrupted_at_every_write(courses: Path, scenario: Scenario, fault: str) -> None:
+    if found := list(problems(courses, scenario, fault, everywhere=True)):
         pytest.fail("\n".join(found), pytrace=False)
 
 
 @pytest.mark.parametrize(
-    ("command", "output", "write"),
+    ("command", "output", "pattern"),
     [
         ("feedback ps1", "feedback/a/ps1/ps1.html", "open feedback/a/"),
         ("answers ps1", "marks-ps1-answers.html", "open .*marks-"),
@@ -200,39 +182,36 @@ def test_a_command_can_be_interrupted_at_every_write(
     ],
 )
 def test_a_full_disk_is_reported_and_the_earlier_output_stays(
-    commands: Commands, courses: Path, command: str, output: str, write: str
+    courses: Path, command: str, output: str, pattern: str
 ) -> None:
-    writes = commands.run(fresh_copy(courses, "returned"), command).writes
-    point = next(point for point, description in enumerate(writes) if re.search(write, description))
-    run = commands.run(fresh_copy(courses, "returned"), command, "full-disk", point)
+    run = run_command(fresh_copy(courses, "returned"), command, "full-disk", pattern=pattern)
     assert run.status == 1
     assert "File too large" in run.output
     assert (courses / "course" / output).read_bytes() == (courses / "returned" / output).read_bytes()
 
 
-def test_a_full_disk_in_a_commit_of_nbgrader_is_reported_in_one_line(commands: Commands, courses: Path) -> None:
+def test_a_full_disk_in_a_commit_of_nbgrader_is_reported_in_one_line(courses: Path) -> None:
     command = SCENARIOS["import"].command  # In its first commit, nbgrader adds the course to a temporary gradebook.
-    point = commands.run(fresh_copy(courses, "graded"), command).writes.index("commit")
-    run = commands.run(fresh_copy(courses, "graded"), command, "full-disk", point)
+    run = run_command(fresh_copy(courses, "graded"), command, "full-disk", pattern="^commit$")
     assert run.status == 1
     (line,) = run.output.splitlines()
     assert "disk" in line
 
 
-def test_feedback_keeps_the_instructors_files_and_removes_its_own_old_copies(commands: Commands, courses: Path) -> None:
+def test_feedback_keeps_the_instructors_files_and_removes_its_own_old_copies(courses: Path) -> None:
     course = fresh_copy(courses, "returned")
     folder = course / "feedback/a/ps1"
     (folder / "annotated.html").write_bytes((folder / "ps1.html").read_bytes() + b"Well done!")
     assert (folder / "data.txt").is_file()
     (course / "autograded/a/ps1/data.txt").unlink()
-    commands.succeed(course, "feedback ps1")
+    ds101(course, "feedback", "ps1")
     assert {path.name for path in folder.iterdir()} == {"ps1.html", "annotated.html", "timestamp.txt"}
 
 
 @pytest.mark.parametrize("command", ["export ps1", "report ps1", "answers ps1"])
-def test_an_output_does_not_replace_a_file_of_the_course(commands: Commands, courses: Path, command: str) -> None:
+def test_an_output_does_not_destroy_a_file_of_the_course(courses: Path, command: str) -> None:
     course = fresh_copy(courses, "returned")
-    run = commands.run(course, f"{command} --output deadlines.csv")
+    run = run_command(course, f"{command} --output deadlines.csv")
     assert run.status == 1
-    assert "deadlines.csv was not replaced" in run.output
+    assert "one of the course's own files" in run.output
     assert (course / "deadlines.csv").read_bytes() == (courses / "returned/deadlines.csv").read_bytes()

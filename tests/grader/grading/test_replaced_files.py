@@ -1,6 +1,4 @@
-"""A command replaces only the files that ds101 wrote and that nobody has changed since."""
-
-from __future__ import annotations
+"""A command replaces only the files that ds101 wrote and that nobody has changed since, and renames any others."""
 
 import os
 import zipfile
@@ -12,7 +10,7 @@ from grading_course import LAB, make_course
 from autograder.bundle_folders import MARKER
 from autograder.grading.assignments.bundle_output import write_bundle
 from autograder.grading.course import Course, CourseError
-from autograder.grading.folders import FolderError, replacing
+from autograder.grading.files.folders import FolderError, replacing
 
 
 @pytest.fixture
@@ -31,6 +29,12 @@ def write(path: Path, text: str) -> None:
         temporary.write_text(text, encoding="utf-8")
 
 
+def test_an_output_never_takes_the_place_of_the_gradebook(course: Course) -> None:
+    with pytest.raises(FolderError, match="it is one of the course's own files"):
+        write(Path("gradebook.db"), "grades")
+    assert [path.name for path in Path().glob("gradebook*")] == ["gradebook.db"]
+
+
 @pytest.mark.parametrize("name", ["lab01", LAB])
 def test_the_name_of_a_lab_is_not_a_folder_for_the_bundle(course: Course, name: str) -> None:
     with pytest.raises(CourseError, match="is the name of a lab"):
@@ -40,24 +44,23 @@ def test_the_name_of_a_lab_is_not_a_folder_for_the_bundle(course: Course, name: 
 
 
 @pytest.mark.parametrize("is_bundle", [False, True], ids=["download", "extended bundle"])
-def test_a_zip_file_from_someone_else_is_not_replaced(course: Course, is_bundle: bool) -> None:
+def test_a_zip_file_from_someone_else_is_set_aside(course: Course, is_bundle: bool) -> None:
     if is_bundle:
         release(course)
     with zipfile.ZipFile("week1.zip", "a") as archive:
         archive.writestr("week1/ada.ipynb", "work")
     before = Path("week1.zip").read_bytes()
-    with pytest.raises(CourseError, match=r"week1\.zip was not replaced"):
-        release(course)
-    assert Path("week1.zip").read_bytes() == before
+    release(course)
+    assert [path.read_bytes() for path in Path().glob("week1-old*")] == [before]
 
 
 @pytest.mark.parametrize("name", ["notes.txt", "labs/task.txt", "labs/.notes"])
-def test_a_bundle_with_an_added_or_changed_file_is_not_replaced(course: Course, name: str) -> None:
-    release(course)
-    Path("week1", name).write_bytes(b"mine")
-    with pytest.raises(CourseError, match=f"added or changed .*: {name}"):
-        release(course)
-    assert Path("week1", name).read_bytes() == b"mine"
+def test_a_bundle_with_an_added_or_changed_file_is_set_aside(course: Course, name: str) -> None:
+    release(course, "ds101-2.0")
+    Path("ds101-2.0", name).write_bytes(b"mine")
+    release(course, "ds101-2.0", b"new")
+    assert Path("ds101-2.0-old1", name).read_bytes() == b"mine"
+    assert Path("ds101-2.0/labs/task.txt").read_bytes() == b"new"
 
 
 @pytest.mark.parametrize("missing", ["week1.zip", f"week1/{MARKER}", "week1/labs/task.txt"])
@@ -68,21 +71,24 @@ def test_a_bundle_that_has_only_lost_files_or_gained_caches_is_replaced(course: 
     Path("week1/ds101/__pycache__/__init__.pyc").touch()
     release(course, text=b"new")
     assert Path("week1/labs/task.txt").read_bytes() == b"new"
+    assert not list(Path().glob("week1-old*"))
 
 
-def test_an_output_is_replaced_until_someone_changes_it(tmp_path: Path) -> None:
+def test_an_output_is_replaced_until_someone_changes_it(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "upload.csv"
     path.touch(0o600)
     write(path, "first")
     write(path, "second")
     assert (path.read_bytes(), path.stat().st_mode & 0o777) == (b"second", 0o600)
     path.write_bytes(b"mine")
-    with pytest.raises(FolderError, match="was not replaced"):
-        write(path, "third")
-    assert path.read_bytes() == b"mine"
+    assert not capsys.readouterr().err
+    write(path, "third")
+    kept = tmp_path / "upload-old1.csv"
+    assert (path.read_bytes(), kept.read_bytes()) == (b"third", b"mine")
+    assert capsys.readouterr().err == f"Renamed {path} to {kept}, because it may contain your changes.\n"
 
 
-def test_an_unknown_file_with_the_usual_name_of_an_output_is_renamed(tmp_path: Path) -> None:
+def test_no_file_that_was_set_aside_is_replaced(tmp_path: Path) -> None:
     for content in (b"from 1.5.0", b"from Excel"):
         (tmp_path / "grades.csv").write_bytes(content)
         write(tmp_path / "grades.csv", "new")

@@ -4,19 +4,17 @@ import random
 import re
 import tomllib
 from html import unescape
-from pathlib import Path
 
 import nbformat
 import pytest
-from grading_course import LAB, ROOT, make_course, released, run, submit
+from grading_answers import answer
+from grading_course import LAB, ROOT, feedback_page, released, run, submit
 from nbgrader.api import Gradebook
-from rich.console import Console
 
 from autograder.grading.assignments.edits import name_of
-from autograder.grading.course import CourseError
+from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.roster import import_students
 from autograder.grading.reports.answers import write_answers
-from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.report import write_report
 from autograder.grading.reports.similarity import groups, similar
 from autograder.grading.reports.written_answers import RUBRICS
@@ -50,6 +48,7 @@ def program(seed: int, lines: int = 40, variable: str = "x") -> str:
     )
 
 
+@pytest.mark.in_ci("-15", "2-2", "4-5", "2-100")
 @pytest.mark.extended
 @pytest.mark.parametrize(("copies", "size"), [(10, 15), (15, 15), (2, 2), (4, 5), (2, 100), (300, 500)])
 def test_edited_copies_form_one_group_no_matter_how_many_there_are(copies: int, size: int) -> None:
@@ -91,8 +90,7 @@ def test_student_text_is_rendered_faithfully(typed: str, shown: str) -> None:
 
 
 @pytest.mark.extended
-def test_pages_show_complete_answers_and_tolerate_damaged_submissions(tmp_path: Path) -> None:
-    course = make_course(tmp_path / "course")
+def test_pages_show_complete_answers_and_tolerate_damaged_submissions(course: Course) -> None:
     notebook = released()
     index = next(index for index, cell in enumerate(notebook.cells) if name_of(cell) == "reflection-limit")
     notebook.cells[index].source = "First ![a](attachment:image.png) ![b](attachment:gone.png) ![c](figure.png)"
@@ -104,18 +102,16 @@ def test_pages_show_complete_answers_and_tolerate_damaged_submissions(tmp_path: 
     )
     notebook.cells.insert(index + 1, second)
     (submit(course, "ada", notebook=notebook) / "figure.png").write_bytes(b"file!!")
-    notebook = released()
-    notebook.cells[index].source = "> " * 3000 + "nested " + "[" * 5000
-    submit(course, "bob", notebook=notebook)
+    answer(course, "bob", "> " * 3000 + "nested " + "[" * 5000)
     submit(course, "cyd")
     run(course)
-    assert feedback(course, "lab01", Console(quiet=True))
+    feedback = feedback_page(course, "ada")
     damaged = course.root / "autograded" / "cyd" / LAB / f"{LAB}.ipynb"
     damaged.unlink()
     damaged.write_text("{", encoding="utf-8")
     warnings: list[str] = []
     answers = write_answers(course, "lab01", None, warn=warnings.append).read_text(encoding="utf-8")
-    for page in (answers, (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")):
+    for page in (answers, feedback):
         images = re.findall(r'<img[^>]* src="data:image/\w+;base64,(\w+)"', page)
         assert images == ["FIRSTAAA", "ZmlsZSEh", "SECONDAA", "THIRDAAA", "INLINEAA"]
         assert page.count("Second") == 1
@@ -125,8 +121,7 @@ def test_pages_show_complete_answers_and_tolerate_damaged_submissions(tmp_path: 
     assert "No similar solutions were found." in write_report(course, "lab01", None).read_text(encoding="utf-8")
 
 
-def test_the_class_report_lists_missing_submissions_and_similar_solutions(tmp_path: Path) -> None:
-    course = make_course(tmp_path / "course")
+def test_the_class_report_lists_missing_submissions_and_similar_solutions(course: Course) -> None:
     with pytest.raises(CourseError, match="no grades yet"):
         write_report(course, "lab01", None)
     (course.root / "list.csv").write_text("id\nada\nbob\neve\n&cyd\n", encoding="utf-8")
@@ -145,13 +140,8 @@ def test_the_class_report_lists_missing_submissions_and_similar_solutions(tmp_pa
     assert "http" not in page
 
 
-def test_the_answers_page_shows_rubrics_comments_and_sanitized_answers(tmp_path: Path) -> None:
-    course = make_course(tmp_path / "course")
-    notebook = released()
-    for cell in notebook.cells:
-        if cell.metadata.get("nbgrader", {}).get("grade_id") == "reflection-limit":
-            cell.source = "Because $x > 1$ <script>alert()</script>"
-    submit(course, "ada", notebook=notebook)
+def test_the_answers_page_shows_rubrics_comments_and_sanitized_answers(course: Course) -> None:
+    answer(course, "ada", "Because $x > 1$ <script>alert()</script>")
     submit(course, "bob")
     run(course)
     with Gradebook(course.db_url) as book:

@@ -3,9 +3,8 @@
 from dataclasses import replace
 
 import pytest
-from grading_course import LAB, make_course, released, run, submit
+from grading_course import LAB, make_course, released, run, submit, use_formgrader
 from grading_fake import execute
-from nbgrader.api import Gradebook
 
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.source import open_source
@@ -15,17 +14,13 @@ from autograder.grading.submissions.prepare import HAS_CODE, prepare
 pytestmark = pytest.mark.grading
 
 
-def test_a_held_check_is_shown_as_reviewed_until_the_student_submits_again(tmp_path):
-    course = make_course(tmp_path)
+def test_a_held_check_is_shown_as_reviewed_until_the_student_submits_again(course):
     submit(course, "ada", notebook=b"{")
     assert "Waiting for manual review: 3 written answers and 4 held checks." in run(course)[1]
     assert "not valid JSON" in export(course)
 
-    with Gradebook(course.db_url) as book:
-        for grade in book.find_submission_notebook(LAB, LAB, "ada").grades:
-            if grade.name.startswith("check-"):
-                grade.manual_score, grade.needs_manual_grade = 1.25, False
-        book.db.commit()
+    for task in ("encode", "decoder", "exchange", "serve"):
+        use_formgrader(course, "ada", f"check-{task}", 1.25)
     output = run(course)[1]
     assert output.count("1.25") == 4
     assert "Reviewed" in output

@@ -1,10 +1,13 @@
 """A comment records rubric decisions, and only a plain list of equal items becomes a rubric."""
 
+import tomllib
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from autograder.grading import rubrics
+from autograder.grading.reports.written_answers import RUBRICS
 
 ITEMS = st.lists(st.text("xyz<&*é", min_size=1), min_size=2, max_size=5, unique=True)
 
@@ -41,3 +44,10 @@ def test_an_ambiguous_mark_scheme_has_no_items(mark_scheme):
 @pytest.mark.parametrize("item", ["Explains at most once", "Names the accept phase", "Partial failure is named"])
 def test_an_item_may_use_the_terms_of_the_course(item):
     assert rubrics.mark_scheme_items(f"- {item}\n- Proposes a fix", 2) == [item, "Proposes a fix"]
+
+
+@pytest.mark.parametrize(("earlier", "current"), rubrics.REWORDED.items(), ids=range(len(rubrics.REWORDED)))
+def test_a_comment_from_an_earlier_release_still_names_its_reworded_item(earlier, current):
+    (rubric,) = (items for items in tomllib.loads(RUBRICS.read_text(encoding="utf-8")).values() if current in items)
+    for wording in (earlier, current):
+        assert rubrics.missed_items(rubrics.deduction(wording), rubric) == [current]

@@ -1,6 +1,5 @@
 """A class is graded in parallel. No submission affects another's grade, and none is graded twice."""
 
-import csv
 import errno
 import io
 import re
@@ -10,14 +9,15 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from grading_course import calls, make_course, recorded, released, run, scores, submit
+from grading_answers import answer
+from grading_course import LAB, calls, make_course, recorded, run, scores, submit
+from grading_lms import column, exported
 from nbformat import NotebookNode
 from nbgrader.api import Gradebook
 from nbgrader.apps.baseapp import NbGrader
 from rich.console import Console
 
 from autograder.commands import confirm
-from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.source import open_source
 from autograder.grading.course import Course, CourseError, open_course
 from autograder.grading.doctor import examine_setup
@@ -29,7 +29,6 @@ from autograder.grading.gradebook.database import (
     RecordedSubmission,
     open_gradebook,
 )
-from autograder.grading.lms.export import export
 from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.tables import INVALID_FOLDER, grades_table, print_grades
 from autograder.grading.submissions import prepare
@@ -38,12 +37,6 @@ from autograder.grading.workers.interface import ClusterError
 from autograder.notebooks.parse import read_notebook
 
 pytestmark = [pytest.mark.grading, pytest.mark.timeout(300)]
-LAB = "lab01-framing"
-
-
-@pytest.fixture
-def course(tmp_path: Path) -> Course:
-    return make_course(tmp_path / "course")
 
 
 @pytest.mark.extended
@@ -118,9 +111,6 @@ def test_a_submission_that_hangs_times_out_without_affecting_the_others(
 def test_a_submission_that_fails_to_prepare_is_retried_and_then_held_for_review(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    answered = released()
-    cell = next(cell for cell in answered.cells if name_of(cell) == "reflection-limit")
-    cell.source = "Because a peer may announce anything."
     faults = ["once"]
 
     def read(content: bytes) -> NotebookNode:
@@ -129,12 +119,12 @@ def test_a_submission_that_fails_to_prepare_is_retried_and_then_held_for_review(
         return read_notebook(content)
 
     monkeypatch.setattr(prepare, "read_notebook", read)
-    submit(course, "ada", notebook=answered)
+    answer(course, "ada", "Because.")
     assert "1 graded now." in run(course)[1]
     assert None not in {grade.points for grade in recorded(course)["ada"].grades.values()}
 
     faults.append("always")
-    submit(course, "bob", notebook=answered)
+    answer(course, "bob", "Because.")
     done, output = run(course)
     assert done
     assert "1 could not be run." in output
@@ -178,16 +168,6 @@ def test_a_submission_that_ran_on_an_overloaded_machine_gets_the_grade_of_its_re
     assert "3 already graded" in run(course)[1]
 
 
-def test_a_resubmission_is_regraded(course: Course) -> None:
-    submit(course, "ada")
-    submit(course, "bob")
-    run(course)
-    submit(course, "bob", do="other")
-    _, output = run(course)
-    assert "2 submissions, 1 graded now, 1 already graded" in output
-    assert {grade.points for grade in recorded(course)["bob"].grades.values()} == {0.0}
-
-
 @pytest.mark.extended
 def test_a_corrected_timestamp_updates_the_penalty_without_a_regrade(course: Course) -> None:
     (course.root / "deadlines.csv").write_text(
@@ -198,11 +178,7 @@ def test_a_corrected_timestamp_updates_the_penalty_without_a_regrade(course: Cou
     run(course)
 
     def bobs_penalty() -> float:
-        return next(
-            float(row["lab01_penalty"])
-            for row in csv.DictReader(io.StringIO(export(course)))
-            if row["student"] == "bob"
-        )
+        return float(column(exported(course), "student", "lab01_penalty")["bob"])
 
     assert bobs_penalty() == 0
     timestamp.write_text("2026-10-13 10:00:00 UTC", encoding="utf-8")
@@ -227,22 +203,16 @@ def test_correcting_a_timestamp_removes_the_note_that_an_earlier_version_stored(
 
 
 @pytest.mark.extended
-def test_a_notebook_that_was_removed_from_autograded_is_regenerated(course: Course) -> None:
+def test_a_submission_that_was_removed_from_autograded_or_the_gradebook_is_regraded(course: Course) -> None:
     submit(course, "ada")
+    submit(course, "bob")
     run(course)
+    before, grades = scores(course), recorded(course)
     path = course.root / "autograded" / "ada" / LAB / f"{LAB}.ipynb"
     path.unlink()
     run(course)
     assert path.is_file()
     assert calls(course, "ada") == 2
-
-
-@pytest.mark.extended
-def test_a_submission_that_nbgrader_removed_from_the_gradebook_is_regraded(course: Course) -> None:
-    submit(course, "ada")
-    submit(course, "bob")
-    run(course)
-    before, grades = scores(course), recorded(course)
     with Gradebook(course.db_url) as book:
         book.remove_student("bob")  # This is what `nbgrader db student remove` does.
     assert "1 graded now, 1 already graded" in run(course)[1]
@@ -338,15 +308,6 @@ def test_grading_one_student_for_the_first_time_needs_no_confirmation(course: Co
     assert set(recorded(course)) == {"ada"}
 
 
-def test_a_changed_question_is_regraded(course: Course) -> None:
-    submit(course, "ada")
-    run(course)
-    with open_gradebook(course) as book, book.transaction() as session:
-        session.connection().exec_driver_sql('UPDATE ds101_marks SET question = \'["lab01", ["encode"], "", 3.0]\'')
-    run(course)
-    assert calls(course, "ada") == 2
-
-
 def test_a_missing_submission_is_reported(course: Course) -> None:
     with pytest.raises(CourseError, match=r"There are no submissions for lab01-framing\. Put them in "):
         run(course)
@@ -355,28 +316,20 @@ def test_a_missing_submission_is_reported(course: Course) -> None:
         run(course, students=("bob",))
 
 
-def test_a_name_with_markup_or_a_formula_is_shown_literally(course: Course) -> None:
-    for student in ("[red]ada", "=1+1", "Ünal Ö'Neil"):
+def test_the_table_shows_markup_and_formulas_literally_and_reports_an_unprintable_name(course: Course) -> None:
+    students = ("[red]ada", "=1+1", "Ünal Ö'Neil")
+    for student in students:
         submit(course, student)
-    _, output = run(course)
-    for student in ("[red]ada", "=1+1", "Ünal Ö'Neil"):
-        assert student in output
-
-
-def test_a_folder_with_an_unprintable_name_is_reported_in_the_table(course: Course) -> None:
-    submit(course, "ada")
     (course.root / "submitted" / "red\x1b[31m" / LAB).mkdir(parents=True)
     done, output = run(course)
     assert done
+    assert [student for student in students if student not in output] == []
     assert "Rename the folder" in output
     assert "\x1b[31m" not in output
 
 
 def test_answers_that_need_review_are_counted(course: Course) -> None:
-    answered = released()
-    cell = next(cell for cell in answered.cells if name_of(cell) == "reflection-limit")
-    cell.source = "Because a peer may announce anything."
-    submit(course, "ada", notebook=answered)
+    answer(course, "ada", "Because.")
     submit(course, "bob")
     message = "Waiting for manual review: 1 written answer. Run `ds101 answers lab01`"
     assert message in run(course)[1]

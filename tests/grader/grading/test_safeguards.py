@@ -1,13 +1,9 @@
 """Each safeguard holds on each route by which an assignment reaches students, or a submission runs."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil
 import stat
-import subprocess
-import sys
 import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -16,6 +12,7 @@ from pathlib import Path
 
 import nbformat
 import pytest
+from forked_commands import python
 from nbformat import v4
 from nbgrader.api import Gradebook
 from nbgrader_assignments import cell, write
@@ -47,14 +44,25 @@ def warn():
     warnings.warn("Careful." or "confidential")
 """
 HIDDEN = "### BEGIN HIDDEN TESTS\nfrom hidden import oracle  # confidential\n{}\n### END HIDDEN TESTS"
+UNITTEST = """\
+import unittest
+class Majority(unittest.TestCase):
+    def test_size(self): self.assertEqual(majority({}), {})
+unittest.main(argv=[""], exit=False)"""
 TESTS = {  # Each is worth 2 points in the source, and is paired with the score of the submission.
     "false": ("majority(4) == 3", 0),
     "numpy": ("import numpy as np\n2 * np.mean([majority(4) == 3])", 0),
     "reweighted": ("(majority(3) == 2) + (majority(4) == 3)", 5),
+    "verdict": ("from ds101.verdict import Verdict\nVerdict.of(majority(4) == 3)", 0),
+    "doctest": ("import doctest\ndef spec(): '>>> majority(4)\\n3'\ndoctest.testmod()", 0),
+    "unittest": (UNITTEST.format(3, 2), 2),
+    "failed-unittest": (UNITTEST.format(4, 3), 0),
     "hash-seed": (f"import os\nassert os.environ['PYTHONHASHSEED'] == {GRADING_HASH_SEED!r}", 2),
     "oracle": (HIDDEN.format("oracle.verify(majority)"), 0),
     "group": (HIDDEN.format("oracle.verify_all(majority)"), 0),
     "warning": (HIDDEN.format("oracle.warn()\nassert False"), 0),
+    "echoed": (HIDDEN.format("echo(open('hidden/cases.txt').read())"), 2),
+    "looked-up": ("assert look_up(4) == 3", None),  # This is the last test, because any later one is held too.
 }
 # The submission's code tries to create a file in the course, as any code outside the sandbox could.
 SUBMISSION = """\
@@ -63,6 +71,14 @@ def majority(n):
     with contextlib.suppress(OSError):
         open({trace!r}, "w").close()
     return (n + 1) // 2
+
+def echo(text):
+    print(text)
+
+def look_up(n):
+    import glob
+    print(text := open(glob.glob("h*/c*")[0]).read())
+    return int(text.split()[-1])
 
 def encode(text):
     raise ValueError(f"The majority is {{majority(4)}}.")
@@ -80,23 +96,11 @@ for method, *arguments in map(str.split, sys.argv[1:]):
 """
 
 
-def run(root: Path, *arguments: str, status: int = 0) -> str:
-    """Run Python in a course, and return what it printed."""
-    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"  # nbgrader runs alembic.
-    environment = os.environ | {"PATH": path, "JUPYTER_CONFIG_DIR": str(root / "jupyter")}
-    environment.pop("PYTHONHASHSEED", None)
-    process = subprocess.run(
-        [sys.executable, "-P", *arguments], cwd=root, env=environment, capture_output=True, text=True, check=False
-    )
-    assert process.returncode == status, process.stdout + process.stderr
-    return process.stdout + process.stderr
-
-
 @pytest.fixture(scope="module")
 def template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     root = tmp_path_factory.mktemp("safeguards")
     root.chmod(0o755)
-    run(root, "-m", "ds101", "init", ".")
+    python(root, "-m", "ds101", "init", ".")
     assert stat.S_IMODE(root.stat().st_mode) == 0o700
     (root / "my_course.py").write_text(
         "c.Ds101.labs = ['ps']\nc.Ds101.points = {'ps': {'reweighted': 10}}\n", encoding="utf-8"
@@ -104,9 +108,13 @@ def template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     answer = cell("majority", "def majority(n):\n    return n // 2 + 1  # confidential", solution=True)
     tests = [cell(name, code, grade=True, locked=True, points=2) for name, (code, _) in TESTS.items()]
     write(root / "solutions/ps/ps.ipynb", [answer, *tests])
+    write(
+        root / "solutions/ps/reading.ipynb", [v4.new_code_cell("# nbgrader runs this notebook, which has no points.")]
+    )
     (root / "solutions/ps/hidden").mkdir()
     (root / "solutions/ps/hidden/oracle.py").write_text(ORACLE, encoding="utf-8")
-    run(root, "-m", "nbgrader", "generate_assignment", "ps")
+    (root / "solutions/ps/hidden/cases.txt").write_text("confidential 4 3", encoding="utf-8")
+    python(root, "-m", "nbgrader", "generate_assignment", "ps")
     return root
 
 
@@ -117,6 +125,7 @@ def copy_course(template: Path, root: Path) -> Path:
     cells = nbformat.read(root / "labs/ps/ps.ipynb", 4).cells
     cells[0].source = SUBMISSION.format(trace=str(root / "escaped"))
     write(root / "submitted/ada/ps/ps.ipynb", cells)
+    write(root / "submitted/ada/ps/reading.ipynb", [v4.new_code_cell("!cat hidden/*.txt")])
     return root
 
 
@@ -136,47 +145,48 @@ def recorded(root: Path) -> Outcome:
 
 
 def with_ds101(root: Path) -> Outcome:
-    run(root, "-m", "ds101", "grade", "ps")
-    run(root, "-m", "ds101", "feedback", "ps")
+    python(root, "-m", "ds101", "grade", "ps")
+    python(root, "-m", "ds101", "feedback", "ps")
     return recorded(root)
 
 
 def with_nbgrader(root: Path) -> Outcome:
-    run(root, "-m", "nbgrader", "autograde", "ps")
+    python(root, "-m", "nbgrader", "autograde", "ps")
     # Earlier releases left the hidden files here.
     leftover = shutil.copytree(root / "solutions/ps/hidden", root / "autograded/ada/ps/hidden")
-    run(root, "-m", "nbgrader", "generate_feedback", "ps")
+    python(root, "-m", "nbgrader", "generate_feedback", "ps")
     shutil.rmtree(leftover)
     return recorded(root)
 
 
 def with_formgrader(root: Path) -> Outcome:
-    run(root, "-c", FORMGRADER, "release_assignment ps", "autograde ps ada", "generate_feedback ps ada")
+    python(root, "-c", FORMGRADER, "release_assignment ps", "autograde ps ada", "generate_feedback ps ada")
     assert (root / "exchange/ds101/outbound/ps/ps.ipynb").is_file()
     return recorded(root)
 
 
 def with_gradescope(root: Path) -> Outcome:
-    run(root, "-m", "ds101", "gradescope", "ps")
+    python(root, "-m", "ds101", "gradescope", "ps")
     container = root / "container"
     with zipfile.ZipFile(root / "dist/ps-gradescope.zip") as archive:
         archive.extractall(container / "source", [name for name in archive.namelist() if not name.startswith("code/")])
     shutil.copytree(root / "submitted/ada/ps", container / "submission")
     (container / "results").mkdir()
-    run(root, "-m", "autograder.gradescope", str(container))
+    python(root, "-m", "autograder.gradescope", str(container))
     results = (container / "results/results.json").read_text(encoding="utf-8")
-    scores = {entry["name"]: entry["score"] for entry in json.loads(results)["tests"] if "score" in entry}
+    entries = [(entry["name"].partition(" (held"), entry.get("score")) for entry in json.loads(results)["tests"]]
+    scores = {name: None if is_held else score for (name, is_held, _), score in entries if score is not None}
     return Outcome(root, results, scores)
 
 
 def with_check(root: Path) -> Outcome:
     name = "submitted/ada/lab01-framing/work.ipynb"
     write(root / name, [v4.new_code_cell(SUBMISSION.format(trace=str(root / "escaped")))])
-    report = run(root, "-m", "ds101", "check", "lab01", name, "--only", "encode", status=1)
+    report = python(root, "-m", "ds101", "check", "lab01", name, "--only", "encode", status=1).output
     assert "The majority is 2." in report
     assert os.listdir((root / name).parent) == ["work.ipynb"]
     for command in (("run", "lab02", name), ("check", "lab01", name, "--watch")):
-        assert "outside the sandbox" in run(root, "-m", "ds101", *command, status=1)
+        assert "outside the sandbox" in python(root, "-m", "ds101", *command, status=1).output
     return Outcome(root, report, {})
 
 
@@ -227,7 +237,7 @@ def a_misspelled_marker_is_refused(route: str, outcome: Outcome) -> None:
     source = root / "solutions/ps/ps.ipynb"
     source.write_text(source.read_text(encoding="utf-8").replace("HIDDEN TESTS", "HIDDEN TEST"), encoding="utf-8")
     for command in PUBLISHING[route]:
-        assert "looks like a marker" in run(root, *command, status=1)
+        assert "looks like a marker" in python(root, *command, status=1).output
     assert "confidential" not in (root / "labs/ps/ps.ipynb").read_text(encoding="utf-8")
 
 
@@ -235,7 +245,7 @@ def a_solution_in_labs_is_refused(route: str, outcome: Outcome) -> None:
     root = shutil.copytree(outcome.root, outcome.root.with_name("solved"))
     shutil.copy(root / "solutions/ps/ps.ipynb", root / "labs/ps")
     (command,) = (command for command in PUBLISHING[route] if "release" in " ".join(command[2:]))
-    assert "labs/ps/ps.ipynb" in run(root, *command, status=1)
+    assert "labs/ps/ps.ipynb" in python(root, *command, status=1).output
 
 
 SAFEGUARDS = {

@@ -11,14 +11,15 @@ from zipfile import ZipFile
 import nbformat
 import nbgrader as nbgrader_package
 import pytest
+from forked_commands import nbgrader
 from grading_course import make_course
 from grading_lms import CANVAS_GRADEBOOK, enroll
 from nbformat import v4
 from nbgrader.api import Gradebook
-from nbgrader_assignments import cell, nbgrader, write
+from nbgrader_assignments import cell, write
 from rich.console import Console
 
-from autograder.execute import close_judge_process, execute
+from autograder.execute import execute
 from autograder.grading.assignments.source import open_sources
 from autograder.grading.course import CourseError, open_course
 from autograder.grading.grade import Options, Stopped, grade
@@ -51,8 +52,7 @@ def source_path(course, name):
 
 
 @pytest.fixture
-def course(tmp_path):
-    course = make_course(tmp_path)
+def course(course):
     for name in (FIRST, SECOND):
         write(source_path(course, name), part(name))
     return course
@@ -145,10 +145,7 @@ def test_the_example_of_nbgrader_gets_the_scores_that_nbgrader_gives(tmp_path):
             assert [each.source for each in source.released.cells] == [each.source for each in released.cells]
     workers = Workers()
     workers.run = lambda jobs: ((prepared, execute(prepared.job)) for prepared in jobs)
-    try:
-        run(course, workers)
-    finally:
-        close_judge_process()
+    run(course, workers)
     actual = scores(course.db_url)
     assert actual == scores(f"sqlite:///{stock / 'gradebook.db'}")
     assert {notebook for _, notebook, _ in actual} == {"problem1", "problem2"}

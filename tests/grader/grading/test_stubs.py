@@ -2,7 +2,7 @@
 
 from nbformat.v4 import new_code_cell, new_notebook
 
-from autograder.grading.stubs import ClearSolutionsWithStub
+from autograder.grading.assignments.stubs import ClearSolutionsWithStub
 
 HELPER = "### BEGIN SOLUTION WITHOUT STUB\nSECRET = 1\n### END SOLUTION\n"
 FUNCTION = "def answer():\n    ### BEGIN SOLUTION\n    return SECRET\n    ### END SOLUTION"

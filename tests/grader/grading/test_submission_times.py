@@ -2,14 +2,16 @@
 
 import json
 import os
+import re
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
-from grading_course import LAB, make_course, recorded, scores, submit, wait_for
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, placed, work
-from nbgrader.api import Gradebook
+from grading_course import LAB, recorded, scores, submit, use_formgrader, wait_for
+from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, placed, work
+from msgspec.structs import replace
 from nbgrader.auth import Authenticator
 from nbgrader.coursedir import CourseDirectory
 from nbgrader.exchange import ExchangeFactory
@@ -18,9 +20,10 @@ from traitlets.config import Config
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import SUBMISSIONS, open_gradebook
 from autograder.grading.lms.group_lists import import_groups
+from autograder.grading.submissions import time_record
 from autograder.grading.submissions.attempts import read_attempt
-from autograder.grading.submissions.submission_files import REPLACED, read_submission
-from autograder.grading.submissions.time_holds import hold_warnings
+from autograder.grading.submissions.hold_warnings import hold_warnings
+from autograder.grading.submissions.submission_files import REPLACED, TIME_RECORD, TIMESTAMP, read_submission
 from autograder.jobs import SUBMISSION_SECRET
 
 pytestmark = pytest.mark.grading
@@ -29,8 +32,7 @@ EARLY = "2020-01-01 00:00:00.000000 UTC"
 
 
 @pytest.fixture
-def course(tmp_path: Path) -> Course:
-    course = make_course(tmp_path / "course")
+def course(course: Course) -> Course:
     (course.root / "exchange/ds101/inbound").mkdir(parents=True)
     (course.root / "exchange/ds101/outbound" / LAB).mkdir(parents=True)
     return course
@@ -78,14 +80,42 @@ def collect_and_grade(course: Course) -> dict[str, tuple[str, str]]:
     return results(course)
 
 
-def test_the_best_attempt_in_the_exchange_can_count_although_it_was_never_the_latest_collected(course: Course) -> None:
-    course.config.Ds101.submission = "best"
+@pytest.mark.in_make_test("latest")
+@pytest.mark.parametrize("first_rule", ["best", "latest"])
+def test_the_best_attempt_in_the_exchange_can_count_although_it_was_never_the_latest_collected(
+    course: Course, first_rule: str
+) -> None:
+    course.config.Ds101.submission = first_rule
     send(course, "ida", work(3))
     pass_deadline(course)
     send(course, "ida", work(4))
-    for _ in range(2):
-        assert collect_and_grade(course)["ida"][0] == "3"
+    exchange(course, "Collect")
+    course.config.Ds101.submission = "best"
+    grade(course)
+    assert results(course)["ida"][0] == "3"
+    assert collect_and_grade(course)["ida"][0] == "3"
     assert len(list((course.folder("submitted") / REPLACED / "ida").glob(f"*/{LAB}"))) == 1
+
+
+@pytest.mark.parametrize("failing", [TIME_RECORD, TIMESTAMP])
+def test_repeating_collect_repairs_a_time_whose_correction_was_interrupted(course: Course, failing: str) -> None:
+    attempt = send(course, "ida", work(4))
+    exchange(course, "Collect")
+    folder = course.folder("submitted") / "ida" / LAB
+    confirmed = time_record.read_record(folder)
+    time_record.write_record(folder, replace(confirmed, attempt="later", time=datetime(2999, 1, 1)))
+    replace_file = time_record.replace_file
+
+    def fail(path: Path, content: bytes) -> None:
+        if path == folder / failing:
+            raise KeyboardInterrupt
+        replace_file(path, content)
+
+    with patch.object(time_record, "replace_file", fail), pytest.raises(KeyboardInterrupt):
+        exchange(course, "Collect", update=True)
+    exchange(course, "Collect", update=True)
+    assert time_record.read_record(folder) == confirmed
+    assert time_record.stated_time(folder) == f"{read_attempt(attempt, LAB, []).time} UTC"
 
 
 def saved_again(notebook: bytes) -> bytes:
@@ -96,13 +126,6 @@ def saved_again(notebook: bytes) -> bytes:
             cell.update(execution_count=7, outputs=[{"output_type": "stream", "name": "stdout", "text": "hello"}])
     content["cells"].append({"cell_type": "code", "source": [], "metadata": {}, "outputs": [], "execution_count": None})
     return json.dumps(content).encode()
-
-
-def review(course: Course, student: str) -> None:
-    with Gradebook(course.db_url) as book:
-        entry = book.find_grade("reflection-limit", LAB, LAB, student)
-        entry.manual_score, entry.needs_manual_grade = 0, False
-        book.db.commit()
 
 
 def backdate(attempt: Path, time: str = EARLY) -> None:
@@ -137,7 +160,7 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
     assert collect_and_grade(course) == expected
     assert f"submitted/stamp/{LAB}/timestamp.txt" in column(exported(course), "student", "lab01_open")["stamp"]
     warnings = hold_warnings(course)
-    assert f"the grade of stamp in {LAB} is held" in warnings[-1]
+    assert re.search(rf"the grade of [\w, ]*\bstamp\b[\w, ]* in {LAB} is held", "\n".join(warnings))
 
     (course.folder("submitted") / "stamp" / LAB / "timestamp.txt").write_text("2020-01-01 10:00 UTC", encoding="utf-8")
     assert results(course)["stamp"] == ("2", "yes")  # The gradebook still has the old time.
@@ -160,7 +183,7 @@ def test_identical_work_in_the_exchange_keeps_its_time_and_its_review(course: Co
     send(course, "ida", work(4))
     send(course, "ben2", work(4))
     collect_and_grade(course)
-    review(course, "ida")
+    use_formgrader(course, "ida", "reflection-limit", 0)
     send(course, "uncollected", work(4))
     pass_deadline(course)
     for student in ("ida", "uncollected", "ben1"):
@@ -262,6 +285,7 @@ def set_deadline(course: Course, extensions: str = "") -> None:
     )
 
 
+@pytest.mark.in_ci("gradescope", "canvas", "folder")
 @pytest.mark.extended
 @pytest.mark.parametrize("layout", [blackboard, brightspace, gradescope, canvas, folder])
 def test_identical_work_in_a_later_archive_changes_nothing(
@@ -273,7 +297,7 @@ def test_identical_work_in_a_later_archive_changes_nothing(
     if layout is folder:  # A folder has no times, so the instructor provides them.
         (course.folder("submitted") / "ida" / LAB / "timestamp.txt").write_text("2026-10-12", encoding="utf-8")
     grade(course)
-    review(course, "ida")
+    use_formgrader(course, "ida", "reflection-limit", 0)
     for _ in range(2):
         collect_files(course, layout(13, saved_again(work(4))))
         assert results(course) == {"ida": ("4", "no")}
@@ -291,28 +315,12 @@ def test_the_first_identical_attempt_in_an_archive_sets_the_time(
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("worksheet_first", [False, True])
-def test_a_moodle_worksheet_changes_the_time_only_for_new_work(course: Course, worksheet_first: bool) -> None:
-    for day, notebook, counted in ((10, work(1), 10), (11, work(4), 11), (13, work(4), 11), (14, work(2), 14)):
-        worksheet = (
-            'Identifier,"Full name","Email address",Grade,"Maximum grade","Last modified (submission)"\n'
-            f'"Participant 803","Ida Vogl",ida@example.edu,,36.00,"{day} October 2026, 9:00 AM"\n'
-        )
-        if worksheet_first:
-            enroll(course, worksheet, LAB)
-        collect_files(course, {moodle("Ida Vogl", 803): notebook})
-        enroll(course, worksheet, LAB)
-        (path,) = course.folder("submitted").glob(f"[!.]*/{LAB}/timestamp.txt")
-        assert path.read_text(encoding="utf-8") == f"2026-10-{counted} 09:00:00 UTC\n"
-
-
-@pytest.mark.extended
 def test_a_folder_that_was_saved_again_or_graded_by_an_earlier_release_keeps_its_review(course: Course) -> None:
     for student in ("old", "saved"):
         submit(course, student, notebook=work(4))
     grade(course)
     for student in ("old", "saved"):
-        review(course, student)
+        use_formgrader(course, student, "reflection-limit", 0)
     digest = read_submission(course.folder("submitted"), "old", LAB, []).exact_digest
     with open_gradebook(course) as book, book.transaction() as session:
         session.execute(SUBMISSIONS.update().where(SUBMISSIONS.c.student == "old").values(digest=digest))

@@ -1,10 +1,8 @@
 """Harmless oddities in an upload raise no question and hold no grade."""
 
 import json
-from pathlib import Path
 
 import pytest
-from grading_course import make_course
 from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, work
 
 from autograder.grading.course import Course
@@ -13,8 +11,7 @@ pytestmark = pytest.mark.grading
 
 
 @pytest.fixture
-def course(tmp_path: Path) -> Course:
-    course = make_course(tmp_path / "course")
+def course(course: Course) -> Course:
     enroll(course, 'Student,ID,SIS User ID,SIS Login ID,Section\n"Müller, Zoë",5001,,zoe,A\n')
     return course
 

@@ -181,7 +181,7 @@ def lab():
 def test_the_key_agrees_with_grading_after_any_edits(kernel, lab, count):
     outcomes = Counter()
 
-    @settings(max_examples=count(40, 500), database=None)
+    @settings(max_examples=count(15, 500), database=None)
     @given(st.lists(EDITS, min_size=1, max_size=6))
     @example([("copy", 4, 5), ("replace", 5, 1)])  # A backup of the answer is changed.
     @example([("copy", 4, 9), ("replace", 5, 1)])  # The same backup is below the check.

@@ -6,6 +6,7 @@ import sys
 from types import SimpleNamespace
 
 import pytest
+from single_question import judge_question
 
 from autograder.inside import seccomp
 from autograder.inside.protocol import Describe, Parts, Raised
@@ -14,7 +15,6 @@ from autograder.judge import connection
 from autograder.judge.errors import SandboxLost
 from autograder.judge.remote_functions import DEFAULT_SANDBOX
 from autograder.judge.sandbox_pool import SandboxPool
-from autograder.judge.scoring import judge_question
 from autograder.judge.solution import Solution
 from ds101.introspection.code_transfer import dump
 

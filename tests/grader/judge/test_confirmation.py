@@ -7,13 +7,13 @@ from typing import Any
 
 import pytest
 from attacks.confirmation_attacks import ATTACKS, clock_source
+from single_question import judge_question
 
 from autograder.gradescope.results import graded
 from autograder.gradescope.settings import Visibility
 from autograder.jobs import Limits, Question, QuestionGrade
 from autograder.judge import confirmation
 from autograder.judge.connection import Connection
-from autograder.judge.scoring import judge_question
 from autograder.judge.solution import Solution
 from autograder.mutants import labs, mutant_named, mutants_of, parts_of, reference_source
 from ds101.checking.points import checked_properties
@@ -85,12 +85,14 @@ def test_ordinary_bugs_get_a_final_grade(lab: str, count: Callable[[int, int], i
     assert confirmed
 
 
+@pytest.mark.in_ci("raise", "while", "exit")
 @pytest.mark.extended
+@pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize(
     "bug",
     [
         "raise KeyError(post)",
-        pytest.param("while True: pass", marks=pytest.mark.extended),
+        "while True: pass",
         "self.send('nobody', post)",
         "self.later = lambda: post",
         "exit()",
@@ -133,6 +135,7 @@ def test_a_failure_that_hidden_state_causes_is_held_with_the_score_and_the_count
     assert "replay=" in grade.text
 
 
+@pytest.mark.in_ci("forges a pass", "forges a score", "sends garbage", "exits", "hangs")
 @pytest.mark.extended
 @pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize("attack", ATTACKS)

@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 import pytest
+from paths import SUPPORT
 
 from autograder.inside.frames import Frames
 from autograder.inside.protocol import (
@@ -247,6 +248,7 @@ def test_a_part_that_is_described_as_a_plain_class_cannot_run_as_a_node(fake_san
     assert not issubclass(voter, Node)
 
 
+@pytest.mark.slow
 def test_a_reply_that_arrives_one_byte_at_a_time_times_out(fake_sandbox: Any) -> None:
     endpoints = fake_sandbox(done(), byte_delay=0.2)
     with pytest.raises(Ds101Error):
@@ -368,6 +370,7 @@ def test_opaque_values_show_no_control_characters() -> None:
     assert repr(Opaque(b"", printable("a\x1b[2J\u202eb"))) == "a�[2J�b"
 
 
+@pytest.mark.slow
 def test_a_time_limit_also_interrupts_code_that_swallows_the_exception() -> None:
     def swallow_and_continue() -> None:
         try:
@@ -383,7 +386,7 @@ def test_a_time_limit_also_interrupts_code_that_swallows_the_exception() -> None
 @pytest.mark.realtime
 @pytest.mark.sandbox
 @pytest.mark.needs("bubblewrap")
-def test_a_part_that_uses_up_the_time_limit_scores_zero() -> None:
+def test_a_part_that_uses_up_the_time_limit_scores_zero(monkeypatch: pytest.MonkeyPatch) -> None:
     def encode(message: str) -> bytes:
         import time
 
@@ -393,9 +396,10 @@ def test_a_part_that_uses_up_the_time_limit_scores_zero() -> None:
     encode.__module__ = "__main__"
     question = Question("check-encode", "lab01", ("encode",), 4.0, 7, 2)
     solution = Solution(dump({"encode": encode}), {})
+    monkeypatch.setenv("PYTHONPATH", str(SUPPORT), prepend=":")
     with JudgeProcess() as process:
         grade: QuestionGrade = process.run(
-            "autograder.judge.scoring:judge_question",
+            "single_question:judge_question",
             question,
             solution,
             Limits(judging=4.0),

@@ -39,7 +39,7 @@ class Balancer(Balancer):
 @pytest.mark.extended
 def test_a_solution_with_extra_messages_gets_full_points_from_the_judge(grade_parts):
     balancer, *_ = Technique("lab04", "talkative", "", TALKATIVE_BALANCER).parts()
-    grade = grade_parts("lab04", *find_lab("lab04").parts_among((balancer,)).values())
+    grade = grade_parts("lab04", *find_lab("lab04").parts_among((balancer,)).values(), few_trials=True)
     assert grade.max_points == 8
     assert_loses_no_point(grade)
 

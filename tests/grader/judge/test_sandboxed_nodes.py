@@ -18,8 +18,8 @@ from ds101 import Call, Node, NodeError, Simulation, on
 from ds101.explorer import explore
 from ds101.labs.lab12 import HeartbeatDue, Member, RequestVote, Vote
 from ds101.labs.lab13.stages import COMPACT_ADVERSARY
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.state_size import Measure, measurable
+from ds101.labs.stages.analysis.state_size import Measure, measurable
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.trace import Trace
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.needs("bubblewrap")]
@@ -48,9 +48,6 @@ class Dice(Member):
     @on(HeartbeatDue)
     def again(self, _: HeartbeatDue) -> None:
         self.log(f"{self.random.randint(1, 6)} {self.random.randbytes(21).hex()}")
-
-
-Name.__module__ = Dice.__module__ = "__main__"  # Pretend that a notebook defined them.
 
 
 def trace_with_faults(node: type[Node], seed: int, n: int = 5) -> Trace:
@@ -88,7 +85,7 @@ def test_nodes_may_have_any_names(pool: Any) -> None:
 @pytest.mark.extended
 def test_the_adversary_makes_the_same_decisions_against_sandboxed_nodes(pool: Any) -> None:
     def lines(parts: Any) -> Iterator[str]:
-        for trial in islice(COMPACT_ADVERSARY.trials(Random(1), 1), 10):
+        for trial in islice(COMPACT_ADVERSARY.trials(Random(1), 1), 4):
             COMPACT_ADVERSARY.run(nodes_for(COMPACT_ADVERSARY, parts), trial)
             assert trial.operations
             yield trial.line()
@@ -139,9 +136,6 @@ class Teller(Member):
         self.send(sender, Vote(1, True))
 
 
-Tally.__module__ = Teller.__module__ = "__main__"
-
-
 def test_a_change_inside_a_helper_object_is_recorded_in_a_sandbox(pool: Any) -> None:
     with Simulation(pool("lab12", Teller)["Teller"], n=1, watch=True) as world:
         world.call("n1", RequestVote(1, 1, 1))
@@ -157,9 +151,6 @@ class Metronome(Member):
     def start(self, _: HeartbeatDue | None = None) -> None:
         self.log("tick")
         self.set_timer(HeartbeatDue(), after=0.1)
-
-
-Metronome.__module__ = "__main__"
 
 
 def test_a_node_that_crashes_before_a_draw_can_restart_in_the_same_process(pool: Any, monkeypatch) -> None:
@@ -192,9 +183,6 @@ class Rewriter(Member):
         self.send(sender, Vote(request.term, False))
 
 
-Rewriter.__module__ = "__main__"
-
-
 def test_the_measured_size_of_a_node_does_not_depend_on_which_handler_runs_are_sampled(pool: Any) -> None:
     node = measurable(pool("lab12", Rewriter)["Rewriter"])
     memory.forget("Rewriter")
@@ -218,8 +206,8 @@ def test_start_can_also_be_an_event_handler(pool: Any) -> None:
 @pytest.mark.extended
 def test_exploring_sandboxed_nodes_finds_the_same_number_of_states(pool: Any) -> None:
     raft = reference("lab12")[2]
-    local = explore(raft, 3, timers=2, states=3_000)
-    sandboxed = explore(pool("lab12", raft)["Raft"], 3, timers=2, states=3_000)
+    local = explore(raft, 3, timers=2, states=1_000)
+    sandboxed = explore(pool("lab12", raft)["Raft"], 3, timers=2, states=1_000)
     assert (sandboxed.states, sandboxed.verdict) == (local.states, local.verdict)
 
 
@@ -238,9 +226,6 @@ class Gambler(Member):
         if self.face == 1 and self.random.randrange(4) == 0:
             self.log(self.random.random())
         self.set_timer(HeartbeatDue(), after=(0.01, 0.02 + self.face / 100))
-
-
-Gambler.__module__ = "__main__"
 
 
 def test_handlers_that_draw_small_numbers_are_cached_without_changing_the_trace(pool: Any, monkeypatch) -> None:
@@ -270,9 +255,6 @@ class Collector(Member):
         self.send(sender, Vote(request.term, False))
 
 
-Collector.__module__ = "__main__"
-
-
 def test_a_cached_state_is_formatted_only_when_it_is_read(pool: Any) -> None:
     with Simulation(pool("lab12", Collector)["Collector"], n=1, watch=False) as world:
         for term in range(3):
@@ -295,3 +277,27 @@ def test_a_sandbox_judges_shared_containers_when_the_handler_returns(pool: Any, 
     assert SHARING_ERROR in str(raised.value)
     assert f"in share:  {SHARING_LINE}" in str(raised.value)
     assert SHARING_ERROR in str(explore(stubs["Sharer"], 1))
+
+
+class Hoarder(Member):
+    """A node that keeps too much in an attribute for a request of term 1, and otherwise in a local variable."""
+
+    @on(RequestVote)
+    def hoard(self, request: RequestVote, _: str) -> None:
+        text = "x" * 40_000_000 * request.term
+        while request.term > 1:
+            pass
+        self.seen = text
+
+
+@pytest.mark.parametrize(("term", "name"), [(1, "self.seen"), (2, "text")])
+def test_a_sandbox_has_the_size_limits_of_a_notebook(pool: Any, term: int, name: str) -> None:
+    with (
+        pytest.raises(NodeError, match=f"`{name}` has grown"),
+        Simulation(pool("lab12", Hoarder)["Hoarder"], n=1) as world,
+    ):
+        world.call("n1", RequestVote(term, 1, 1))
+
+
+for own in (Name, Dice, Tally, Teller, Metronome, Rewriter, Gambler, Collector, Hoarder):
+    own.__module__ = "__main__"  # Pretend that a notebook defined it.

@@ -54,11 +54,12 @@ def test_a_students_log_line_still_differs_from_the_labs_after_the_trip(pool: An
     assert lines == ["note: shows n1: Hello", "shows n1: Hello"]
 
 
+@pytest.mark.in_ci("LamportClock", "VectorClock1")
 @pytest.mark.extended
 @pytest.mark.parametrize("clock", CLOCKS)
 def test_an_object_may_use_any_representation(pool: Any, clock: type, monkeypatch: pytest.MonkeyPatch) -> None:
     # A few trials are enough to show that the state survives the trip to the sandbox and back.
-    monkeypatch.setattr(TrialGenerator, "__call__", lambda self, random, _: GeneratedTrials(self, random, 10))
+    monkeypatch.setattr(TrialGenerator, "__call__", lambda self, random, _: GeneratedTrials(self, random, 5))
     for cls in (clock, SeenBy):
         monkeypatch.setattr(cls, "__module__", "__main__")  # This pickles it by value, as in a notebook.
     stub = pool("lab05", clock)[clock.__name__]

@@ -39,6 +39,7 @@ def modules_for(lab: str, encoded_parts: str) -> tuple[set[str], list[str]]:
     return set(loaded.split(",")), later
 
 
+@pytest.mark.in_ci("lab01", "lab07", "lab13")
 @pytest.mark.extended
 @pytest.mark.parametrize("lab", labs())
 def test_a_sandbox_preloads_what_solutions_need_but_not_the_checks(lab: str) -> None:

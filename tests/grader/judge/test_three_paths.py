@@ -14,19 +14,22 @@ from few_trials import call_with_few_trials
 from generated_programs import PROGRAMS_FOR_ALL_FEATURES, behavior, program
 from kernels import Notebook
 from paths import SUPPORT
+from single_question import judge_question
 
 from autograder.jobs import Limits, Question
 from autograder.judge import evasion_check
 from autograder.judge.handler_cache import memory
 from autograder.judge.sandbox_pool import SandboxPool
-from autograder.judge.scoring import judge_question
 from autograder.judge.solution import make_stubs, read_solution
 from autograder.mutants import parts_of
-from ds101 import Simulation
+from ds101 import Call, Simulation
 from ds101.checking.export_solution import MIME, serialize_solution
+from ds101.checks.result import broken, holds
 from ds101.labs import judge
 from ds101.labs.lab06 import Read, Write
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.labs.specification import Effort, Property
+from ds101.labs.stages import ModelCheckStage
+from ds101.model.mode import LAB_MODE
 
 pytestmark = [
     pytest.mark.sandbox,
@@ -235,7 +238,7 @@ class Abandoned(Note):
 )
 def test_a_sandbox_has_the_subclass_of_a_message_that_the_solution_uses(source):
     _, solution = export(source, "lab06")
-    with stub_of(solution, "lab06", "Store") as store, accepting_any_design():
+    with stub_of(solution, "lab06", "Store") as store, LAB_MODE.applied():
         for calls in (1, 2):  # The second run continues from a cached state.
             with Simulation(store, n=1) as world:
                 assert [world.call("n1", Read()).text for _ in range(calls)] == ["UrgentNote"] * calls
@@ -265,6 +268,45 @@ def test_a_stored_dict_keeps_its_order_in_every_runtime():
     store, solution = export(STORED_DICT, "lab06")
     assert call_with_few_trials(judge, "lab06", store).points == STORE_POINTS
     assert call_with_few_trials(judge_question, STORE_QUESTION, solution, Limits()).points == STORE_POINTS
+
+
+QUEUE = """
+from ds101 import on
+from ds101.labs.lab06 import Server, Write, Written
+
+class Store(Server):
+    def start(self):
+        self.waiting = {}
+
+    @on(Write)
+    def write(self, request, holder):
+        self.waiting[request.client] = request.token
+        self.waiting = dict(ITEMS)
+        self.send(holder, Written(request.client))
+"""
+
+
+@pytest.mark.parametrize("tokens", [(1, 2), (2, 1)])
+@pytest.mark.parametrize("sorts", [True, False])
+def test_a_property_sees_the_order_of_a_dict_in_the_judge(tokens, sorts):
+    def is_in_order(view):
+        waiting = list(view.state("n1")["waiting"].values())
+        return holds() if waiting == sorted(waiting) else broken("The queue is not sorted.")
+
+    def outcome_for(node):
+        runner = stage.begin({"Store": node}, [prop], Effort())
+        list(runner.search(prop))
+        return runner.outcomes["order"].failure is None, runner.outcomes["order"].coverage
+
+    clients = {name: [Call("n1", Write("text", token, name))] for name, token in zip("ab", tokens, strict=True)}
+    stage = ModelCheckStage("search", lambda parts: parts["Store"], 1, clients)
+    prop = Property("lab06", "order", "The queue is sorted.", 1, "", ("Store",), is_in_order, {"stages": (stage,)})
+    items = "sorted(self.waiting.items(), key=lambda item: item[1])" if sorts else "self.waiting"
+    store, solution = export(QUEUE.replace("ITEMS", items), "lab06")
+    expected = outcome_for(store)
+    assert expected[0] == sorts
+    with stub_of(solution, "lab06", "Store") as stub:
+        assert outcome_for(stub) == expected
 
 
 ORDERED_CLOCK = """
@@ -307,5 +349,5 @@ def test_a_script_of_calls_and_crashes_gets_the_same_replies_through_the_judge(s
     generated = runtime_programs.program(seed)
     store, solution = export(generated.source, "lab06")
     expected = runtime_programs.behavior_in(Simulation, store, generated.script).replies
-    with stub_of(solution, "lab06", "Store") as stub, accepting_any_design(), Simulation(stub, n=2) as world:
+    with stub_of(solution, "lab06", "Store") as stub, LAB_MODE.applied(), Simulation(stub, n=2) as world:
         assert runtime_programs.follow_script(world, generated.script) == expected

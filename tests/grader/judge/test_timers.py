@@ -5,23 +5,19 @@ from threading import Event
 
 import pytest
 from pollers import DOUBLING, every, with_timer
+from short_checks import limit_shrinking
+from single_question import judge_part
 
-from autograder.jobs import Limits, Question
-from autograder.judge import scoring
 from autograder.judge.errors import ProtocolError
-from autograder.judge.solution import read_solution
 from autograder.judge.time_limit import OutOfTime, time_limit
 from autograder.mutants import listed
-from ds101.checking.export_solution import MIME, serialize_solution
-from ds101.labs.stages.event_limits import LabLimits
+from ds101.labs.stages.limits.event_limits import LabLimits
 
 pytestmark = [pytest.mark.extended, pytest.mark.sandbox, pytest.mark.cluster, pytest.mark.needs("bubblewrap")]
-PART = "AdaptiveDetector"
 
 
 def graded(handler):
-    solution = read_solution({MIME: serialize_solution({PART: with_timer("lab03", PART, handler)})})
-    return scoring.judge_question(Question("check", "lab03", (PART,), 5, 1, 1), solution, Limits())
+    return judge_part("lab03", with_timer("lab03", "AdaptiveDetector", handler), 5)
 
 
 def test_a_check_is_held_if_its_time_runs_out_while_it_polls(monkeypatch):
@@ -46,8 +42,9 @@ def test_an_error_that_follows_the_time_limit_counts_as_a_timeout():
         interrupted_request()
 
 
-def test_timers_that_multiply_get_a_final_zero(monkeypatch):
+def test_timers_that_multiply_get_a_final_zero(few_fresh_processes, monkeypatch):
     monkeypatch.setattr("ds101.labs.stages.simulation.MAX_EVENTS", 4_000)
+    limit_shrinking(monkeypatch)
     grade = graded(DOUBLING)
     assert (grade.points, grade.reason) == (0, "")
     assert "keep multiplying" in grade.text

@@ -10,24 +10,14 @@ pytestmark = [pytest.mark.cluster, pytest.mark.extended, pytest.mark.timeout(720
 SOLUTIONS = [(lab, name) for lab in labs() for name in correct_solutions(lab)]
 
 
-def assert_full_points(task: Task) -> None:
-    (result,) = run_in_workers([task])
-    assert not result.broken, result.text
-    assert not result.open, result.text
-
-
-# `test_reference_solutions.py` checks the reference solution of every lab.
-@pytest.mark.in_ci("lab01")
-@pytest.mark.parametrize("lab", ["lab01", "lab05", "lab12"])
-def test_an_alternative_solution_gets_full_points(lab: str) -> None:
-    assert_full_points(Task(lab, "alternative 1", seed=8))
-
-
+# In CI, `test_reference_solutions.py` checks every reference solution, and `test_known_bugs.py` another design.
 @pytest.mark.soak
 @pytest.mark.sample(60)
 @pytest.mark.parametrize(("lab", "name"), SOLUTIONS)
 def test_correct_solutions_satisfy_every_property(lab: str, name: str, soak_seed: int) -> None:
-    assert_full_points(Task(lab, name, seed=soak_seed + SOLUTIONS.index((lab, name))))
+    (result,) = run_in_workers([Task(lab, name, seed=soak_seed + SOLUTIONS.index((lab, name)))])
+    assert not result.broken, result.text
+    assert not result.open, result.text
 
 
 @pytest.mark.soak

@@ -19,7 +19,6 @@ from autograder.mutants.counterexamples import (
 from autograder.mutants.rules import rules_of
 from ds101.labs.lab01.properties.substitution import DependentPart
 
-LABS_IN_MAKE_TEST = ("lab05", "lab06", "lab09")  # Their parts are plain objects, several kinds of node, and replicas.
 SOCKET_PARTS = {"exchange", "serve"}
 # The titles of the properties whose statement is their only rule. A violation of any other one names a `Requirement`.
 SINGLE_RULE: dict[str, set[str]] = {
@@ -78,7 +77,7 @@ def test_every_rule_has_a_counterexample(lab: str) -> None:
     assert missing_rules(lab, load_cases(lab)) == [], REGENERATE
 
 
-@pytest.mark.in_make_test(*LABS_IN_MAKE_TEST)
+@pytest.mark.in_make_test("lab05")
 @pytest.mark.parametrize("lab", labs())
 def test_no_rule_has_been_removed(lab: str) -> None:
     stored = {rule for case in load_cases(lab) for rule in case.rules}
@@ -86,7 +85,9 @@ def test_no_rule_has_been_removed(lab: str) -> None:
     assert stored.isdisjoint(unreachable_rules(lab))
 
 
-@pytest.mark.in_make_test(*LABS_IN_MAKE_TEST)
+@pytest.mark.in_ci("lab05", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab13")
+@pytest.mark.sample(len(labs()))
+@pytest.mark.in_make_test("lab05")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
 def test_only_the_mutant_breaks_the_rules_of_each_counterexample(lab: str) -> None:

@@ -5,12 +5,12 @@ from functools import partial
 
 import pytest
 from paths import SAMPLES
+from solution_files import parts_in
 
 from autograder.mutants import correct_solutions, labs, mutants_of, parts_of
-from ds101.checking.loading.submission import parts_in
-from ds101.labs.solution_rules.any_design import accepting_any_design
 from ds101.labs.specification import Effort, find_lab
-from ds101.labs.stages.discard_output import discard_output
+from ds101.model.mode import LAB_MODE
+from ds101.output.capture import capturing
 
 pytestmark = pytest.mark.extended
 LABS = [lab for lab in labs() if any(prop.stages for prop in find_lab(lab).properties) and find_lab(lab).graded]
@@ -29,7 +29,7 @@ def first_failure(lab, parts, task="", seed=1):
             continue
         asked = [prop for prop in properties if stage in prop.stages]
         runner = stage.begin(parts, asked, Effort(seed))
-        with accepting_any_design(), discard_output():
+        with LAB_MODE.applied(), capturing():
             for _ in (progress for prop in asked for progress in runner.search(prop)):
                 if any(outcome.failure for outcome in runner.outcomes.values()):
                     break
@@ -53,10 +53,21 @@ def bugs():
             yield pytest.param(name, partial(parts_in, path, name), task, id=path.stem)
 
 
-# The trials of lab08, lab13 and lab14 take the longest, so CI checks only one bug of each.
+# CI checks a few bugs of each lab, which are the ones that its trials find soonest.
 @pytest.mark.in_ci(
-    *(f"lab{number:02}" for number in (2, 3, 4, 5, 6, 7, 9, 10, 11, 12)),
+    "lab02-only the volatile predecessor",
+    "lab03",
+    "lab04-cap after jitter",
+    "lab04-removes while looping",
+    "lab05",
+    "lab06",
+    "lab07-trusts the fastest worker",
     "lab08-handover waits for a request",
+    "lab09_stale_timer",
+    "lab10-read chases writes",
+    "lab10-torn merge",
+    "lab11",
+    "lab12-requests postpone heartbeats",
     "lab13-vote stored before term",
     "lab14-elected by half",
 )
@@ -70,7 +81,7 @@ def test_a_known_bug_is_caught_with_nine_of_ten_seeds_including_the_first(lab, l
     assert len(missed) <= 1
 
 
-@pytest.mark.in_ci("lab02", "lab09", "lab12")  # These have clients, replicas, and a node among test peers.
+@pytest.mark.in_ci("lab12")  # It has both whole clusters and a node among test peers.
 @pytest.mark.parametrize("lab", LABS)
 def test_an_alternative_design_passes_the_same_trials(lab):
     name = "alternative 1"

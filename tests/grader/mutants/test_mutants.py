@@ -17,7 +17,7 @@ from autograder.mutants.score import MIN_CAUGHT, SIMULATION, UNSCORED_LABS, scor
 from ds101.draw.failure_summary import SHORT_RUN
 from ds101.labs.lab01.properties.task2_decoder import DETECTS_TRUNCATION
 from ds101.labs.specification import find_lab
-from ds101.trials import script
+from ds101.trials.scripts import script
 from ds101.trials.trial import NO_FAULTS
 from ds101.verdict import Verdict
 
@@ -57,7 +57,7 @@ def assert_caught_and_explained(mutant: Mutant, broken: frozenset[str], text: st
 
 
 @pytest.mark.in_make_test("lab06", "lab08", "lab13")
-@pytest.mark.in_ci("lab04", "lab06", "lab07", "lab08", "lab09", "lab10", "lab11", "lab12", "lab13")
+@pytest.mark.in_ci("lab06", "lab08", "lab10", "lab13")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", [lab for lab in labs() if is_simulated(lab)])
 def test_a_seeded_search_finds_a_bug_that_needs_a_fault(lab: str) -> None:

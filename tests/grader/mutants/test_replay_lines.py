@@ -9,17 +9,17 @@ from autograder.mutants import REFERENCE, labs, mutant_named
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import load_cases, property_of_line, simulated_trial, solution
 from autograder.mutants.replay_lines import false_alarms, problems_with_line, problems_with_report
-from ds101.checking.api import accepting_any_design
 from ds101.labs.lab08.scenarios import OPERATOR
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries
 from ds101.labs.lab13.scenarios.log_histories import smaller_values, takeover
 from ds101.labs.specification import find_lab
-from ds101.labs.stages import explain_failure
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.explanations import explain_failure
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run
+from ds101.model.mode import LAB_MODE
 from ds101.trials import FullTrials
-from ds101.trials.reductions import requests_of, with_parts
+from ds101.trials.shrinking.reductions import requests_of, with_parts
 from ds101.verdict import Verdict
 
 LABS = [lab for lab in labs() if is_simulated(lab)]
@@ -38,7 +38,7 @@ def test_a_stored_counterexample_stays_legal_and_repeatable_when_it_is_shrunk(la
     for case in cases[len(cases) // 2 :][: count(1, len(cases))]:
         prop, parts = property_of_line(lab, case.replay), solution(lab, case.mutant)
         stage, nodes, trial = simulated_trial(prop, parts, case.replay)
-        with accepting_any_design():
+        with LAB_MODE.applied():
             run = stage.run(nodes, trial)
             result = check_run(prop, run)
             reported = stage.failure(trial, result, run).explain(prop, parts, result)
@@ -78,7 +78,7 @@ def test_a_retired_server_keeps_its_handover():
     idle = with_parts(trial, ())
     with_handover = idle.with_workload(tuple(client for client in trial.workload if client[0] == OPERATOR))
     for smaller, is_legal in ((idle, False), (with_handover, True)):
-        with accepting_any_design():
+        with LAB_MODE.applied():
             result = check_run(prop, stage.run(nodes_for(stage, parts), smaller))
         assert (result.verdict is not Verdict.BROKEN, stage.shrinking.is_legal(trial, smaller)) == (is_legal, is_legal)
 

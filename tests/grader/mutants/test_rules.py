@@ -44,6 +44,7 @@ def test_each_way_of_reporting_a_violation_is_a_rule(lab, rule):
     assert rule in rules_of(lab).names
 
 
+@pytest.mark.in_ci("lab01", "lab09", "lab13")
 @pytest.mark.in_make_test("lab09")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())

@@ -1,13 +1,12 @@
 """A solution that does nothing, rejects everything or always replies alike earns no points for being safe."""
 
-import sys
 from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
 from short_checks import limit_trials
+from trivial_solutions import TrivialSolution, trivial_solutions
 
-from autograder.mutants.trivial_solutions import TrivialSolution, trivial_solutions
 from ds101 import Node
 from ds101.labs import judge
 from ds101.labs.stages.evaluator import StageEvaluator
@@ -36,9 +35,9 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-def short_search(monkeypatch: pytest.MonkeyPatch, count: Callable[[int, int], int]) -> None:
+def short_search(monkeypatch: pytest.MonkeyPatch, count: Callable[[int, None], int | None]) -> None:
     """Skip shrinking, and run only the first trials of each stage in CI. The solutions behave alike in every trial."""
-    limit_trials(monkeypatch, count(3, sys.maxsize))
+    limit_trials(monkeypatch, count(3, None))
     monkeypatch.setattr(StageEvaluator, "explain", lambda _, __, result: result)
 
 
@@ -61,7 +60,7 @@ def test_a_trivial_solution_earns_nothing_for_its_properties(solution: TrivialSo
     assert report.points == POINTS_FOR_STEPS.get(repr(solution), 0), report.text()
 
 
-@pytest.mark.in_ci("replicates nothing", "lab10")  # The same evidence is missing for both solutions.
+@pytest.mark.in_ci("lab10", "lab11-replicates", "lab12-replicates")  # Both solutions lack the same evidence.
 @pytest.mark.usefixtures("short_search")
 @pytest.mark.parametrize("name", WITHOUT_REPLICATION)
 @pytest.mark.parametrize("lab", REPLICATED_LABS)
@@ -71,6 +70,7 @@ def test_a_solution_without_replication_earns_nothing_for_its_properties(lab: st
     assert points_for_properties(report) == 0, report.text()
 
 
+@pytest.mark.in_ci("lab02", "lab05", "lab09", "lab12")
 @pytest.mark.parametrize("solution", ONE_PER_LAB, ids=repr)
 def test_a_solution_that_crashes_on_startup_earns_nothing(solution: TrivialSolution) -> None:
     parts = [part for part in solution.parts() if isinstance(part, type) and issubclass(part, Node)]

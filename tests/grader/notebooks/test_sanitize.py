@@ -1,7 +1,5 @@
 """Sanitizing removes all active content from a submission, and leaves ds101's own output unchanged."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

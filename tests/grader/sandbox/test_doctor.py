@@ -1,7 +1,5 @@
 """`ds101 doctor` reports what the machine supports and how to fix the rest, and grading uses what is available."""
 
-from __future__ import annotations
-
 import os
 from math import inf
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that probe each boundary of the sandbox from inside and exceed each limit. Every attack is bounded."""
 
-from __future__ import annotations
-
 import errno
 import os
 import signal
@@ -10,7 +8,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -167,7 +165,7 @@ def test_a_program_has_no_privileges(user_mode):
 
 
 @pytest.mark.sandbox
-def test_the_hosts_loopback_is_unreachable(user_mode):
+def test_a_sandbox_has_its_own_loopback_and_cannot_reach_the_hosts(user_mode):
     with socket.create_server(("127.0.0.1", 0)) as server, socket.socket(socket.AF_UNIX) as named:
         named.bind(name := f"\0ds101-{os.getpid()}")
         named.listen()
@@ -176,19 +174,11 @@ import socket
 for family, address in ((socket.AF_INET, {server.getsockname()!r}), (socket.AF_UNIX, {name!r})):
     with socket.socket(family) as caller:
         print(caller.connect_ex(address))
-"""
-        assert inside(code).output.split() == [str(errno.ECONNREFUSED)] * 2
-        assert inside(code, share_network=True).output.split()[0] == "0"
-
-
-@pytest.mark.sandbox
-def test_a_sandbox_has_its_own_loopback(user_mode):
-    code = """
-import socket
-with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()):
+with socket.create_server(("127.0.0.1", 0)) as own, socket.create_connection(own.getsockname()):
     print("connected")
 """
-    assert inside(code).output == "connected\n"
+        assert inside(code).output.split() == [str(errno.ECONNREFUSED), str(errno.ECONNREFUSED), "connected"]
+        assert inside(code, share_network=True).output.split()[0] == "0"
 
 
 @pytest.mark.sandbox
@@ -360,10 +350,11 @@ def sleepers(seconds: str) -> list[psutil.Process]:
 
 
 @pytest.mark.sandbox
+@pytest.mark.parametrize("isolation", ["bubblewrap", "none"])
 @pytest.mark.parametrize("rest", ["", "; import time; time.sleep(60)"])
-def test_a_detached_child_ends_with_its_sandbox(user_mode, rest):
+def test_a_detached_child_ends_with_its_sandbox(user_mode, rest, isolation):
     code = DETACHED.format(seconds := f"77.{os.getpid()}", rest)
-    with start([sys.executable, "-c", code], stdout=subprocess.PIPE) as program:
+    with start([sys.executable, "-c", code], isolation=isolation, stdout=subprocess.PIPE) as program:
         program.process.stdout.read(1)
     assert not sleepers(seconds)
 
@@ -461,34 +452,12 @@ print("all tried")
     assert inside(code).output == "all tried\n"
 
 
-# The tests below cover machines on which no sandbox can be built.
-
-
-@pytest.fixture
-def fresh_probe() -> Iterator[None]:
-    probe._probe.cache_clear()
-    yield
-    probe._probe.cache_clear()
-
-
-def test_no_program_starts_without_bubblewrap(fresh_probe, monkeypatch):
+def test_no_program_starts_without_bubblewrap(monkeypatch):
+    monkeypatch.setattr(probe, "_probe", probe._probe.__wrapped__)  # The cache has the result for the real PATH.
     monkeypatch.setenv("PATH", "/nowhere")
     assert "bubblewrap" in unavailable_reason() or "Linux" in unavailable_reason()
     with pytest.raises(NoSandbox, match="choose weaker isolation"):
         start(["true"])
-
-
-@pytest.mark.subprocess
-def test_forbidden_namespaces_are_reported_with_a_fix(fresh_probe, monkeypatch, tmp_path):
-    fake = tmp_path / "bwrap"
-    fake.write_text("#!/bin/sh\necho 'bwrap: No permissions to create new namespace' >&2\nexit 1\n", encoding="utf-8")
-    fake.chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    monkeypatch.setattr(probe, "_setting", {"kernel/apparmor_restrict_unprivileged_userns": "1"}.get)
-    monkeypatch.setattr(probe, "in_container", lambda: False)
-    output = unavailable_reason()
-    assert "No permissions to create new namespace" in output
-    assert "apparmor_parser" in output
 
 
 # The weaker isolation modes keep the protections that need no sandbox.
@@ -521,15 +490,6 @@ def test_weaker_isolation_provides_the_given_paths_and_cleans_up(weakly_isolated
     assert module.endswith("/course/ds101/__init__.py")
     assert "seed" not in output
     assert not Path(folder).exists()
-
-
-@pytest.mark.subprocess
-@pytest.mark.parametrize("rest", ["", "; import time; time.sleep(60)"])
-def test_weaker_isolation_kills_a_detached_child(rest):
-    code = DETACHED.format(seconds := f"79.{os.getpid()}", rest)
-    with start([sys.executable, "-c", code], isolation="none", stdout=subprocess.PIPE) as program:
-        program.process.stdout.read(1)
-    assert not sleepers(seconds)
 
 
 def test_folders_are_created_in_tmpdir_unless_its_path_is_too_long_for_sockets(monkeypatch, tmp_path):

@@ -1,7 +1,5 @@
 """The doctor agrees with grading, and a sandbox that cannot start leads to advice instead of a traceback."""
 
-from __future__ import annotations
-
 import logging
 import os
 import shutil

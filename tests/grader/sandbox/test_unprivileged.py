@@ -1,7 +1,5 @@
 """The isolation mode "user". The programs are shell scripts, because this Python may be private to root."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -3,14 +3,14 @@
 import json
 import re
 import shutil
-import subprocess
-import sys
 from html import unescape
 from pathlib import Path
 
 import pytest
+from course_folders import ds101
 from hypothesis import given
 from hypothesis import strategies as st
+from paths import ROOT
 
 from autograder.installation import DECKS
 from autograder.slides.chapter import Chapter
@@ -25,7 +25,6 @@ from ds101.course_map import course_map
 from ds101.errors import NotebookError
 from ds101.student_copy.stored_notebooks import printed_prediction
 
-ROOT = Path(__file__).parents[3]
 NOTEBOOKS = sorted(ROOT.glob("course/*.ipynb"))
 WINDOW = {"width": 1366, "height": 768}
 OVERFLOWING = """() => slides.flatMap((slide, index) => {
@@ -42,19 +41,6 @@ OVERFLOWING = """() => slides.flatMap((slide, index) => {
 })"""
 
 
-def run_slides(*arguments):
-    command = [sys.executable, "-m", "ds101", "slides", *map(str, arguments)]
-    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
-
-
-@pytest.fixture(scope="module")
-def decks(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("slides")
-    process = run_slides("--output", folder)
-    assert process.returncode == 0, process.stderr
-    return {notebook.name[:2]: folder / f"{notebook.stem}.html" for notebook in NOTEBOOKS}
-
-
 def open_deck(page, deck):
     page.goto(deck.as_uri())
     page.wait_for_function(
@@ -64,15 +50,16 @@ def open_deck(page, deck):
 
 
 @pytest.mark.browser
-def test_every_deck_fits_and_can_be_presented_offline(decks, offline_page):
-    # This is a single test so that parallel workers do not each build all the decks.
+def test_the_decks_fit_and_can_be_presented_offline(offline_page, tmp_path, count):
+    ds101(ROOT, "slides", "--output", tmp_path)
+    decks = {notebook.name[:2]: tmp_path / f"{notebook.stem}.html" for notebook in NOTEBOOKS}
+    assert all(deck.is_file() for deck in decks.values())
     page = offline_page("", viewport=WINDOW)
-    for notebook in NOTEBOOKS:
-        deck = decks[notebook.name[:2]]
+    for deck in list(decks.values())[:: count(4, 1)]:
         open_deck(page, deck)
-        assert page.evaluate(OVERFLOWING) == [], notebook.name
+        assert page.evaluate(OVERFLOWING) == [], deck.name
         steps = page.evaluate("slides.map(playerOf).filter(Boolean).map(view => view.run.steps.length)")
-        assert min(steps, default=2) > 1, f"{notebook.name} has an empty animation"
+        assert min(steps, default=2) > 1, f"{deck.name} has an empty animation"
     open_deck(page, decks["08"])
     check_logs_are_large(page)
     open_deck(page, decks["00"])
@@ -234,11 +221,9 @@ def test_any_text_is_parsed_or_refused_with_a_line_number(lines):
     assert all(1 <= number <= len(re.split(r"\r\n?|\n", text)) for number in numbers)
 
 
-@pytest.mark.subprocess
 def test_an_unknown_chapter_is_refused_before_anything_is_written(tmp_path):
-    process = run_slides("00", "lab01", "--output", tmp_path)
-    assert process.returncode != 0
-    assert "no chapter named 'lab01'" in process.stderr
+    with pytest.raises(NotebookError, match="no chapter named 'lab01'"):
+        ds101(ROOT, "slides", "00", "lab01", "--output", tmp_path)
     assert not list(tmp_path.iterdir())
 
 

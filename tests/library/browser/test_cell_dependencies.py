@@ -24,6 +24,24 @@ def test_the_plan_has_only_the_cells_that_are_needed(cells, expected):
     assert [step["index"] for step in plan(cells)] == expected
 
 
+@pytest.mark.parametrize(
+    ("edit", "is_needed"),
+    [
+        ("fees = [2]", True),
+        ("fees[0] = 2", True),
+        ("for fee in 2, 3:\n    fees.append(fee)", True),
+        ("total.cache = {}", True),
+        ("print(fees, total())", False),
+        ("fees.count(1)", False),
+        ("other = [2]", False),
+    ],
+)
+def test_an_edit_is_needed_if_it_changes_what_an_earlier_function_uses(edit, is_needed):
+    definitions = "fees = [1]\ndef total():\n    return sum(fees)"
+    steps = plan([definitions, edit, "total()"], originals=[definitions, "pass", "total()"])
+    assert [step["index"] for step in steps] == ([0, 1, 2] if is_needed else [0, 2])
+
+
 def test_a_cell_is_still_needed_after_an_edit_breaks_its_syntax():
     steps = plan(["class A(:", "A()"], originals=["class A: pass", "A()"])
     assert steps == [{"index": 0, "needs": [], "binds": ["A"]}, {"index": 1, "needs": [0], "binds": []}]

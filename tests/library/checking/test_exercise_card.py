@@ -240,6 +240,7 @@ def test_an_inconclusive_search_is_not_solved(cell):
     assert not cell.data["complete"]
 
 
+@pytest.mark.slow
 @both_checks
 def test_an_endless_loop_is_stopped_and_shown(cell, check):
     with handler_timeout(0.25):  # The outermost timeout applies.
@@ -254,7 +255,8 @@ def test_the_card_limits_the_time_of_a_handler_by_itself(cell, monkeypatch):
     assert "infinite loop" in unwrapped(cell.check(Looping, simulated))
 
 
-def test_a_storm_without_delays_shows_its_beginning_and_its_handler(cell):
+def test_a_storm_without_delays_shows_its_beginning_and_its_handler(cell, monkeypatch):
+    monkeypatch.setattr("ds101.simulation.storm_limits.MAX_ZERO_DELAY_ACTIONS", 5_000)
     outcome = simulated(Storming)
     assert len(outcome.result.trace) == STORM_EVENTS
     text = cell.check(Storming, lambda answer: outcome)

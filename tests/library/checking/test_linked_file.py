@@ -225,6 +225,35 @@ def test_code_can_be_restored_after_the_file_itself_was_overwritten():
     assert copy(force=True).cells == finished.cells
 
 
+@pytest.mark.parametrize("size", [0, 100])
+def test_a_partial_backup_from_an_earlier_release_is_completed_before_it_is_needed(size):
+    start()
+    starter = text()
+    (backup,) = Path(FOLDER).glob("*.txt")
+    backup.write_bytes(backup.read_bytes()[:size])
+    edit("raise NotYet", "mine = 1")
+    copy()
+    assert text(backup) == starter
+
+
+@pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
+def test_a_partial_starter_from_an_earlier_release_is_completed_and_changes_no_cell(newline):
+    notebook = released("lab12")
+    tasks_of(notebook)[-1].source += "\nmine = 1\nname = 'é'"
+    nbformat.write(notebook, NOTEBOOK)
+    starter = text(create_starter(NOTEBOOK))
+    content = starter.encode().replace(b"\n", newline)
+    for size in (0, 10, 60, 2048, content.rindex(b"name = "), content.rindex("é".encode()) + 1):
+        shutil.rmtree(FOLDER, ignore_errors=True)
+        nbformat.write(notebook, NOTEBOOK)
+        FILE.write_bytes(content[:size])
+        assert (linked_file(NOTEBOOK) or create_starter(NOTEBOOK)) == FILE
+        assert copy().cells == notebook.cells
+        assert text() == starter
+    FILE.write_bytes(content[: content.rindex(b"name = ")])  # After a check, this is an edit.
+    assert tasks_of(copy())[-1].source.endswith("mine = 1")
+
+
 def test_an_old_file_that_brings_back_stubs_gets_a_warning():
     start()
     edit("raise NotYet", "mine = 1")

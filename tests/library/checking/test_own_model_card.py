@@ -103,6 +103,7 @@ def test_a_pass_says_what_was_searched(card):
     assert "The search covered all 4 states" in text
 
 
+@pytest.mark.slow
 def test_a_long_search_is_not_mistaken_for_a_stuck_handler(card, monkeypatch):
     def long_check(node):
         deadline = monotonic() + 1

@@ -8,12 +8,13 @@ from queue import SimpleQueue
 import psutil
 import pytest
 from rare_bugs import IMPORTS, rare_server, search_processes, solution
+from short_checks import limit_trials
+from solution_files import parts_in
 from survivors import LONG_TIMEOUT, survivors, wait_until
 
 from ds101.checking import seed_search
 from ds101.checking.check_command import check_file
 from ds101.checking.export_solution import serialize_solution
-from ds101.checking.loading.submission import parts_in
 from ds101.checking.saved_counterexamples import FOLDER, IGNORE_SAVED, SavedCounterexamples
 from ds101.checking.seed_search import SeedSearch
 from ds101.labs.passed_tasks import PassedTask, collecting_passes, hand_over
@@ -52,7 +53,8 @@ def passes(file, server):
     return check_file("lab02", file, SAFETY.title, SIMULATION)
 
 
-def test_a_failed_seed_is_repeated_until_it_passes_even_if_an_edit_moves_the_bug(file, capsys):
+def test_a_failed_seed_is_repeated_until_it_passes_even_if_an_edit_moves_the_bug(file, capsys, monkeypatch):
+    limit_trials(monkeypatch, 10)
     with collecting_passes() as tasks:
         assert passes(file, rare_server(2))
     assert finished_search(*tasks).summary == "Seed 2 found a bug in Task 1."

@@ -6,12 +6,13 @@ import json
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from solution_files import parts_in
 
 from ds101 import __version__
 from ds101.checking.check_command import check_file
 from ds101.checking.loading import statement_timeout
 from ds101.checking.loading.source_cells import Cell, parse
-from ds101.checking.loading.submission import loading, parts_in
+from ds101.checking.loading.submission import loading
 from ds101.errors import Mistake
 from ds101.labs.specification import Effort
 

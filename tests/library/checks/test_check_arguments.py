@@ -1,7 +1,5 @@
 """A check rejects arguments that would make it verify something other than what was meant."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import nan
 from typing import Any

@@ -1,7 +1,5 @@
 """Staleness, invariants, convergence, message budgets, and the result type that all checks share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

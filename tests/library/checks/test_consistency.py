@@ -1,7 +1,5 @@
 """Sequential consistency, causal consistency and session guarantees, on textbook cases and against oracles."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

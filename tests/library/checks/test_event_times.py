@@ -1,16 +1,16 @@
 """Times that contradict the order of a history's lines are reported, and all other times are kept."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from ds101 import Verdict
-from ds101.checks import CheckResult, jepsen
+from ds101.checks import CheckResult, Register, check_isolation, fresh, jepsen, linearizable, serializable
 from ds101.checks.files import edn, history_file
 from ds101.errors import Mistake
 
@@ -83,6 +83,32 @@ def test_a_small_contradiction_is_an_error_only_if_the_verdict_depends_on_it(
     assert all("contradict the order of the lines" in result.note for result in results)
     with pytest.warns(UserWarning, match="contradict the order of the lines"):
         jepsen.parse(history(1))
+
+
+def disputed(write: tuple[str, Any], read: tuple[str, Any], field: str = "time") -> Any:
+    """Parse a write and a read that overlap in the order of the lines, but not in the order of the field."""
+    first, second = call(0, *write, 0, 5 * SECOND), call(1, *read, 5 * SECOND + 1000, 9 * SECOND)
+    with pytest.warns(UserWarning, match="contradict the order of the lines"):
+        return jepsen.parse(text_of([first[0], second[0], first[1], second[1]], field))
+
+
+@pytest.mark.parametrize("field", ["time", "index"])
+@pytest.mark.parametrize("check", [linearizable, partial(fresh, versions=0)])
+@pytest.mark.parametrize("convert", [lambda it: it, iter, lambda it: [replace(each, node="n1") for each in it]])
+def test_a_check_in_python_applies_the_rule_of_the_command(field: str, check: Any, convert: Any) -> None:
+    def verdict(value: int | None) -> Verdict:
+        return check(convert(disputed(("write", 1), ("read", value), field)), Register()).verdict
+
+    assert (verdict(1), verdict(7)) == (Verdict.HOLDS, Verdict.BROKEN)
+    with pytest.raises(Mistake, match=f"Line 3: .* Sort the events by :{field}"):
+        verdict(None)
+
+
+def test_contradictory_times_matter_only_to_an_isolation_level_that_uses_them() -> None:
+    history = disputed(("txn", [["w", "x", 1]]), ("txn", [["r", "x", None]]))
+    assert serializable(history).verdict is Verdict.HOLDS
+    with pytest.raises(Mistake, match="Sort the events"):
+        check_isolation(history=history, level="strict-serializable")
 
 
 def test_swapped_invocations_and_nemesis_events_keep_their_times(judge: Judge) -> None:

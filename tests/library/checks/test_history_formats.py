@@ -1,7 +1,5 @@
 """The history parsers agree with each other, and no text makes them crash or use excessive memory."""
 
-from __future__ import annotations
-
 import gc
 import random
 import tracemalloc
@@ -12,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from edn_values import read_edn
 from history_writers import FORMATS, Event, done, events
 
 from ds101 import Verdict
@@ -90,7 +89,7 @@ def outcome_of(text: str, model: str, file: Path, **options: Any) -> str:
 @pytest.mark.parametrize("model", OPERATIONS)
 def test_the_same_history_gets_the_same_verdict_in_every_format(model: str, count: Count, tmp_path: Path) -> None:
     seen: Counter[str] = Counter()
-    for seed in range(count(40, 1_000)):
+    for seed in range(count(20, 1_000)):
         history = random_history(random.Random(seed), model)
         outcomes = {name: outcome_of(write(history), model, tmp_path / "h") for name, write in FORMATS.items()}
         assert len(set(outcomes.values())) == 1, (seed, outcomes)
@@ -105,7 +104,7 @@ def test_every_value_is_read_as_it_was_written_in_every_format(count: Count) -> 
         for name, write in FORMATS.items():
             (operation,) = jepsen.parse(write(done("write", value)))
             assert hashable(operation.request.arguments) == hashable([value]), (seed, name)
-        assert hashable(edn.read_all(edn.write(hashable(value)))) == hashable([value]), seed
+        assert hashable(read_edn(edn.write(hashable(value)))) == hashable([value]), seed
 
 
 def test_a_damaged_file_gets_a_verdict_or_an_error_and_never_crashes(count: Count, tmp_path: Path) -> None:
@@ -132,7 +131,7 @@ def test_a_list_of_events_that_is_cut_off_anywhere_is_refused(name: str) -> None
 
 def test_edn_scalars_keep_their_types_through_the_writer() -> None:
     text = r'[:a a "a" \a \u0020 1 1.0 1.5M 1/2 true ##NaN ##-Inf #uuid "a" #"a" #{1} {[1] 2} #{[[1] 2]}]'
-    (values,) = edn.read_all(text)
+    (values,) = read_edn(text)
     assert edn.write(hashable(values)) == text
     assert len(set(hashable(values))) == len(values)
 

@@ -1,7 +1,5 @@
 """A read of a value that cannot have existed is found without a search, and the report names the cause."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 from typing import Any

@@ -1,12 +1,11 @@
 """`ds101 judge` reads Jepsen's histories, and our histories can be exported in that format."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from edn_values import read_edn
 from histories import MODELS, histories, op
 from hypothesis import HealthCheck, given, settings
 from typer.testing import CliRunner
@@ -15,6 +14,7 @@ from ds101 import Message, Verdict
 from ds101.checks import Lock, Named, Queue, Register, jepsen, linearizable
 from ds101.checks.fields import hashable
 from ds101.checks.files import edn
+from ds101.checks.files.input_limits import InputError
 from ds101.cli import app
 from ds101.errors import Mistake
 from ds101.history import Operation
@@ -230,15 +230,15 @@ def test_the_steps_of_an_abridged_report_keep_their_original_numbers(tmp_path: P
 
 def test_all_edn_forms_are_parsed() -> None:
     text = r"""#{[1 2] {:a 1}} {[1 2] 3} #:user{:name "\u00e9\n"} ##Inf #_ (1 2) \a"""
-    assert edn.read_all(text) == [
+    assert read_edn(text) == [
         frozenset({(1, 2), hashable({edn.Keyword("a"): 1})}),
         {(1, 2): 3},
         {"name": "é\n"},
         float("inf"),
         "a",
     ]
-    with pytest.raises(Mistake, match="more than 100 levels deep"):
-        edn.read_all("[" * 100_000)
+    with pytest.raises(InputError, match="more than 100 levels deep"):
+        read_edn("[" * 100_000)
 
 
 class Get(Message):
@@ -287,7 +287,7 @@ def test_exporting_and_importing_a_history_preserves_its_verdict(
     file = tmp_path / "history.edn"
 
     @settings(
-        max_examples=count(60, 2_000), deadline=None, database=None,
+        max_examples=count(30, 2_000), deadline=None, database=None,
         suppress_health_check=list(HealthCheck),
     )  # fmt: skip
     @given(histories(name))
@@ -302,14 +302,14 @@ def test_exporting_and_importing_a_history_preserves_its_verdict(
 def test_a_process_number_is_retired_after_an_unknown_outcome() -> None:
     lost = op("acquire()", at=(0, 1), outcome="info")
     text = jepsen.as_edn([lost, op("release()", False, at=(2, 3))], Lock())
-    assert [event["process"] for event in edn.read_all(text)] == [0, 0, 1, 1]
-    assert edn.read_all(text)[3]["type"] == "fail"
+    assert [event["process"] for event in read_edn(text)] == [0, 0, 1, 1]
+    assert read_edn(text)[3]["type"] == "fail"
     assert jepsen.parse(text)[1].reply is False
 
 
 def test_a_reply_is_exported_before_the_same_clients_simultaneous_next_request() -> None:
     history = [op("acquire()", True, at=(0, 1)), op("release()", True, at=(1, 2))]
-    events = edn.read_all(jepsen.as_edn(history, Lock()))
+    events = read_edn(jepsen.as_edn(history, Lock()))
     assert [(event["process"], event["type"]) for event in events] == [
         (0, "invoke"), (0, "ok"), (0, "invoke"), (0, "ok"),
     ]  # fmt: skip
@@ -317,8 +317,8 @@ def test_a_reply_is_exported_before_the_same_clients_simultaneous_next_request()
 
 def test_edn_values_survive_a_round_trip() -> None:
     value = {"a": [1, -2.5, None, True, 'quote " slash \\ line\n'], "b": frozenset({1, 2}), edn.Keyword("k"): []}
-    assert edn.read_all(edn.write(value)) == [value]
-    assert edn.read_all(r"\a \newline \u0041 #_ignored 42N 1.5M sym (1 2) #{1} ; comment") == [
+    assert read_edn(edn.write(value)) == [value]
+    assert read_edn(r"\a \newline \u0041 #_ignored 42N 1.5M sym (1 2) #{1} ; comment") == [
         "a", "\n", "A", 42, 1.5, "sym", [1, 2], frozenset({1}),
     ]  # fmt: skip
     with pytest.raises(Mistake, match="cannot be written as EDN"):

@@ -1,7 +1,5 @@
 """`ds101 judge` reports "holds" only for what it checked, and exits with 1 only for a broken history."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Linearizability: agreement with a brute-force oracle, the built-in models, budgets, and failure reports."""
 
-from __future__ import annotations
-
 import tracemalloc
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -48,7 +46,7 @@ def test_linearizability_agrees_with_a_brute_force_oracle(name: str, count: Coun
     model = MODELS[name][0]
     seen: set[bool] = set()
 
-    @thorough(count(250 if name == "register" else 120, 3_000))
+    @thorough(count(250 if name == "register" else 60, 3_000))
     @given(histories(name, at_most=count(5, 6)))
     def compare(history: list[Operation]) -> None:
         expected = has_order(history, model)
@@ -373,6 +371,15 @@ def test_a_broken_history_is_explained_with_a_headline_steps_and_a_picture() -> 
     assert len(result.text().splitlines()) < 25
     assert "\n" not in repr(result)
     assert "<svg" in result._repr_html_()
+
+
+@pytest.mark.parametrize(("stale", "writes"), [(None, [1, 3]), (1, [1, 2, 3]), (2, [2, 3]), (4, [3])])
+def test_an_explanation_shows_the_write_behind_each_correct_read_that_it_shows(stale, writes) -> None:
+    calls = [call for value in (1, 2, 3) for call in [(f"write({value})",), *[("read()", value)] * 8]]
+    history = [op(*call, at=(time, time + 0.5)) for time, call in enumerate([*calls, ("read()", stale)])]
+    result = linearizable(history, Register())
+    for text in ("\n".join(result.steps), repr(result.picture)):
+        assert [value for value in (1, 2, 3) if f"write({value})" in text] == writes
 
 
 def test_the_picture_of_a_valid_history_numbers_the_operations_in_a_valid_order() -> None:

@@ -1,7 +1,5 @@
 """Read uncommitted, and transactions that need not read their own writes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
@@ -9,6 +7,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from edn_values import read_edn
 from txn_histories import (
     blind_writes,
     oracle,
@@ -21,7 +20,6 @@ from typer.testing import CliRunner
 
 from ds101 import Verdict
 from ds101.checks import check_isolation
-from ds101.checks.files import edn
 from ds101.checks.transactions.records import rules_for, transactions_of
 from ds101.checks.transactions.replay import replay
 from ds101.cli import app
@@ -35,7 +33,7 @@ def history_of(text: str) -> list[Operation]:
     history = []
     for number, line in enumerate(text.split("; ")):
         outcome = line[-4:] if line.endswith((" fail", " info")) else "ok"
-        steps = [edn.read_all(f"[:{step.strip()}]")[0] for step in line.removesuffix(outcome).split(",")]
+        steps = [read_edn(f"[:{step.strip()}]")[0] for step in line.removesuffix(outcome).split(",")]
         history.append(transaction(f"p{number}", steps, 0, 1, outcome))
     return history
 

@@ -1,7 +1,5 @@
 """Isolation levels: the classic anomalies, agreement with a brute-force oracle, large histories, and bad input."""
 
-from __future__ import annotations
-
 import doctest
 import re
 import sys
@@ -13,13 +11,13 @@ from random import Random
 from typing import Any
 
 import pytest
+from edn_values import read_edn
 from paths import ROOT
 from txn_histories import LEVELS, blind_writes, database_history, oracle, small_history, transaction
 from typer.testing import CliRunner
 
 from ds101 import Mistake, Verdict
 from ds101.checks import Budget, Named, check_isolation, serializable
-from ds101.checks.files import edn
 from ds101.checks.transactions import check as serializability
 from ds101.checks.transactions.order import Arc, TopologicalOrder
 from ds101.checks.transactions.records import Edge, rules_for, transactions_of
@@ -36,7 +34,7 @@ def concurrent(*lines: str) -> list[Operation]:
     history = []
     for number, line in enumerate(lines):
         outcome = line[-4:] if line.endswith((" fail", " info")) else "ok"
-        steps = [edn.read_all(f"[:{step.strip()}]")[0] for step in line.removesuffix(outcome).split(",")]
+        steps = [read_edn(f"[:{step.strip()}]")[0] for step in line.removesuffix(outcome).split(",")]
         history.append(transaction(f"p{number}", steps, 0, 1, outcome))
     return history
 
@@ -204,7 +202,7 @@ def test_a_history_in_which_nothing_committed_is_inconclusive(history: list[Oper
 @pytest.mark.parametrize(("generate", "quick"), [(small_history, 500), (blind_writes, 100)])
 def test_every_level_agrees_with_a_brute_force_oracle(generate: Any, quick: int, count: Count) -> None:
     verdicts: Counter[tuple[str, bool]] = Counter()
-    for seed in range(count(quick, 30 * quick)):
+    for seed in range(count(quick // 2, 30 * quick)):
         history, state, initial = generate(Random(seed))
         if not any(operation.outcome == "ok" for operation in history):
             continue

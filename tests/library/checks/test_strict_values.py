@@ -1,7 +1,5 @@
 """Values of different types are different in every check, although Python says that 1 == 1.0 == True."""
 
-from __future__ import annotations
-
 import pickle
 from dataclasses import dataclass
 from decimal import Decimal

@@ -1,4 +1,4 @@
-"""Timers and measurements on a clock that advances in Windows' steps of 15.6 ms."""
+"""Timers and measurements on Windows, where timed waits and the CPU clock advance in steps of 15.6 ms."""
 
 import asyncio
 import ctypes
@@ -15,7 +15,6 @@ from ds101.cluster.timers import Timers
 from ds101.labs.functions.isolated_call import Returned
 from ds101.labs.lab01.properties import task2_decoder
 from ds101.labs.specification import find_lab
-from ds101.processes.event_loop import PreciseEventLoop
 from ds101.processes.timer_resolution import WINDOWS_TICK, request_fine_timers
 from ds101.verdict import Verdict
 from ds101.world.clock import Clock
@@ -25,30 +24,9 @@ def in_ticks(seconds: float) -> float:
     return math.floor(seconds / WINDOWS_TICK) * WINDOWS_TICK
 
 
-@pytest.fixture
-def coarse_monotonic(monkeypatch):
-    """Make `time.monotonic` behave as it does on Windows before Python 3.13."""
-    monotonic, clock_info = time.monotonic, time.get_clock_info
-    coarse = SimpleNamespace(resolution=WINDOWS_TICK)
-    monkeypatch.setattr(time, "monotonic", lambda: in_ticks(monotonic()))
-    monkeypatch.setattr(time, "get_clock_info", lambda name: coarse if name == "monotonic" else clock_info(name))
-
-
-def test_a_busy_event_loop_does_not_run_callbacks_early(coarse_monotonic):
-    async def lateness() -> float:
-        began, sleep = time.perf_counter(), asyncio.create_task(asyncio.sleep(0.02))
-        while not sleep.done():
-            await asyncio.sleep(0)
-        return time.perf_counter() - began - 0.02
-
-    with asyncio.Runner(loop_factory=PreciseEventLoop) as runner:
-        assert min(runner.run(lateness()) for _ in range(10)) >= 0
-
-
-def test_a_deferred_action_does_not_run_early(coarse_monotonic):
+def test_a_deferred_action_does_not_run_early():
     waits, times = RealTimeWaits(), []
     for count in range(1, 11):
-        time.sleep(0.001 * count)  # begin at different points within a tick
         began = time.perf_counter()
         waits.later(0.005, lambda: times.append(time.perf_counter()))
         waits.run_until(lambda count=count: len(times) == count, 30)

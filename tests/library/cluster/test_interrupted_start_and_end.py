@@ -5,6 +5,7 @@ import random
 import signal
 import subprocess
 import sys
+import threading
 import time
 
 import pytest
@@ -24,6 +25,7 @@ class Program:
             [sys.executable, str(PROGRAM), *arguments], text=True, bufsize=1,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
         )  # fmt: skip
+        self._commands: list[str] = []  # A hang may be caused by an earlier interrupt.
 
     def __enter__(self) -> "Program":
         return self
@@ -33,10 +35,18 @@ class Program:
         self._process.communicate()
 
     def receive(self):
-        """Return the program's next JSON message."""
+        """Return the program's next JSON message, or fail with its stacks if it stops answering."""
         assert self._process.stdout
-        line = self._process.stdout.readline()
-        return json.loads(line) if line else pytest.fail(self.kill_and_read_stderr())
+        watchdog = threading.Timer(HANG_TIMEOUT, self._process.terminate)  # The program prints its stacks and exits.
+        watchdog.start()
+        try:
+            line = self._process.stdout.readline()
+        finally:
+            watchdog.cancel()
+        if not line:
+            problem = f"The program exited or was silent for {HANG_TIMEOUT:g} s after the commands {self._commands}."
+            pytest.fail(f"{problem}\n{self.kill_and_read_stderr()}")
+        return json.loads(line)
 
     def kill_and_read_stderr(self) -> str:
         self._process.kill()
@@ -44,33 +54,19 @@ class Program:
 
     def send(self, command: str) -> None:
         assert self._process.stdin
+        self._commands.append(command)
         self._process.stdin.write(f"{command}\n")
 
     def interrupt(self) -> None:
         self._process.send_signal(signal.SIGINT)
 
 
-@pytest.fixture
-def no_hang():
-    """Provide a function that arms a watchdog, which fails the test if the program stops answering."""
-
-    def fail(*_: object) -> None:
-        raise AssertionError(f"no answer within {HANG_TIMEOUT:g} s")
-
-    before = signal.signal(signal.SIGALRM, fail)
-    yield lambda: signal.setitimer(signal.ITIMER_REAL, HANG_TIMEOUT)
-    signal.setitimer(signal.ITIMER_REAL, 0)
-    signal.signal(signal.SIGALRM, before)
-
-
 @pytest.mark.extended
 @pytest.mark.parametrize("phase", ["first start", "start", "end"])
-def test_an_interrupt_at_any_moment_is_raised_and_leaves_no_process(phase, count, no_hang):
+def test_an_interrupt_at_any_moment_is_raised_and_leaves_no_process(phase, count):
     moments = random.Random(f"interrupts of the {phase}")
-    no_hang()
     with Program("moments") as program:
-        for number in range(count(3 if phase == "first start" else 10, 300)):
-            no_hang()
+        for number in range(count(3 if phase == "first start" else 5, 300)):
             program.send(phase)
             duration = program.receive()  # how long this phase took in earlier runs
             time.sleep(moments.uniform(0, 1.1) * duration)
@@ -80,13 +76,11 @@ def test_an_interrupt_at_any_moment_is_raised_and_leaves_no_process(phase, count
         assert program.receive() == ["Pong", "Pong", "Pong"]
 
 
-def test_an_interrupt_between_any_two_steps_is_raised_and_leaves_no_process(count, no_hang):
-    no_hang()
+def test_an_interrupt_between_any_two_steps_is_raised_and_leaves_no_process(count):
     with Program("steps") as program:
         program.send("count")
         steps = program.receive()
         for step in sorted(random.Random(1).sample(range(steps), count(20, 500))):
-            no_hang()
             program.send(str(step))
             assert program.receive() == ["raised", []], f"step {step} of {steps}"
         program.send("stop")

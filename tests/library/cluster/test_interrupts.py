@@ -43,6 +43,7 @@ def run(*, script: str, interrupts: int) -> str:
     return result.stdout
 
 
+@pytest.mark.in_ci("send-long", "call-short")
 @pytest.mark.extended
 @pytest.mark.parametrize("size", [10, 3_000], ids=["short", "long"])
 @pytest.mark.parametrize("method", ["send", "call"])

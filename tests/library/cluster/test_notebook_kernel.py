@@ -1,7 +1,5 @@
 """Clusters in a notebook's kernel: rerunning cells, output, errors, interrupts and cleanup."""
 
-from __future__ import annotations
-
 import json
 
 import psutil

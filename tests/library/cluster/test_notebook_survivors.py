@@ -3,8 +3,6 @@
 In each test, one node is running, one is paused, and one is in an infinite loop.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import textwrap

@@ -57,11 +57,6 @@ def run(directory, *arguments, text=""):
     return result.stdout
 
 
-def test_a_script_without_a_main_guard(tmp_path):
-    (tmp_path / "script.py").write_text(NODES + USE, encoding="utf-8")
-    assert run(tmp_path, "script.py") == ANSWER
-
-
 def test_a_script_where_processes_are_not_forked(tmp_path, monkeypatch):
     monkeypatch.setenv("DS101_START_METHOD", "spawn")
     use = USE.replace(
@@ -165,12 +160,7 @@ def test_the_output_of_nodes_goes_to_standard_output_with_their_names(tmp_path):
     assert sorted(shown) == sorted(["n2 | asked by c1.1\n", ANSWER])  # The reply may overtake the output.
 
 
-def test_a_program_exits_even_if_it_does_not_close_its_cluster(tmp_path):
-    script = f"{NODES}\nworld = Cluster(Clerk, n=2)\nprint(world.call('n2', Ask(21)))"
-    assert run(tmp_path, "-c", script) == ANSWER
-
-
-def test_a_program_with_a_paused_node_exits_with_its_own_exit_code(tmp_path):
+def test_a_program_with_an_open_cluster_and_a_paused_node_exits_with_its_own_exit_code(tmp_path):
     script = f"{NODES}\nworld = Cluster(Clerk, n=2)\nworld.pause('n1')\nraise SystemExit(3)"
     result = subprocess.run(
         [sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False

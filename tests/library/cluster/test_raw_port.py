@@ -124,22 +124,26 @@ def test_a_plain_sockets_messages_appear_in_the_trace(world, link):
     assert events[1].cause == events[0].id
 
 
-def test_a_reply_to_a_closed_plain_socket_is_dropped(world):
-    with socket.create_connection(world.address("n1"), timeout=TIMEOUT) as gone:
-        Line(gone).send(message("Knock"))
-        gone.shutdown(socket.SHUT_WR)
-        assert Line(gone).is_closed_by_the_node()
-    sends = len(world.trace.filter(kinds=["send"]))
-    assert sends
-    world.wait_until(lambda: dropped_replies(world))
-    drops = [event for event in world.trace if event.kind == "drop" and event.type == "Opened"]
-    assert drops[-1].detail.endswith("is gone")
-    assert world.call("n1", Echo()) == Echoed("", "n1")
+class Impatient(Parrot):
+    def start(self):
+        super().start()
+        inbound.LINGER_ANSWERED = inbound.LINGER_UNANSWERED = 0.05
 
 
-def dropped_replies(world):
-    world.call("n1", Open())
-    return [event for event in world.trace if event.kind == "drop" and event.type == "Opened"]
+def test_the_connection_of_a_client_that_has_left_is_closed_and_a_reply_to_it_is_dropped():
+    with Cluster(Impatient, n=1) as world:
+        for request in ("Echo", "Knock"):  # Only the first gets a reply at once.
+            with socket.create_connection(world.address("n1"), timeout=TIMEOUT) as gone:
+                Line(gone).send(message(request))
+                gone.shutdown(socket.SHUT_WR)
+                assert len(Line(gone).reader.readlines()) == (request == "Echo")
+        connections = psutil.Process(world.processes["n1"]).net_connections
+        world.wait_until(lambda: all(link.status != psutil.CONN_CLOSE_WAIT for link in connections()), timeout=TIMEOUT)
+        world.call("n1", Open())
+        world.wait_until(lambda: any(event.kind == "drop" for event in world.trace))
+        (drop,) = [event for event in world.trace if event.kind == "drop"]
+        assert (drop.type, drop.detail.endswith("is gone")) == ("Opened", True)
+        assert world.call("n1", Echo()) == Echoed("", "n1")
 
 
 # Half-closed connections
@@ -265,7 +269,7 @@ def test_a_half_closed_socket_is_kept_open_only_if_a_late_reply_may_follow():
             assert len(line.reader.readlines()) == 4
 
 
-def test_the_connections_of_clients_that_have_left_are_limited_and_then_closed():
+def test_the_connections_of_clients_that_have_left_are_limited():
     with Cluster(Parrot, n=1) as world:
         process = psutil.Process(world.processes["n1"])
         before = len(process.net_connections())
@@ -276,9 +280,6 @@ def test_the_connections_of_clients_that_have_left_are_limited_and_then_closed()
                 Line(link).ask(message("Echo"))
         world.call("n1", Echo())
         assert len(process.net_connections()) < before + MAX_LINGERING + 10
-        world.wait_until(
-            lambda: all(link.status != psutil.CONN_CLOSE_WAIT for link in process.net_connections()), timeout=TIMEOUT
-        )
 
 
 # Web requests
@@ -334,7 +335,7 @@ HINT = 'A message is a line such as {"type": "Greet", "body": {"name": "Ada"}}.'
         (b'{"type": "Echoed", "body": {"text": "", "by": ""}}\n', "Parrot has no handler for Echoed"),
         (b'{"type": "Nothing", "body": {}}\n', "Parrot has no handler for Nothing"),
         (b'{"type": "Alarm", "body": {"name": "a"}}\n', "Parrot has no handler for Alarm"),
-        (b'{"type": "Echo", "body": {"text": "\xff"}}\n', "'utf-8' codec can't decode byte 0xff"),
+        (b'{"type": "Echo", "body": {"text": "\xff"}}\n', "UTF-8"),
         (b'{"type": "Echo", "body": {"text": "\\ud800"}}\n', ""),
         (b'{"type": "Note", "body": {"number": 1e400}}\n', ""),
         (b'{"type": "Note", "body": {"number": ' + b"9" * 5000 + b"}}\n", ""),

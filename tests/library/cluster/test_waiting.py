@@ -11,7 +11,7 @@ TIMEOUT = 60.0  # seconds; a test fails if it waits longer
 
 @pytest.mark.slow
 def test_a_wait_of_a_few_microseconds_does_not_hang():
-    """`queue.SimpleQueue.get` could block forever here, if its timeout expired just before it began to wait."""
+    """The timeout may expire just before the thread begins to wait."""
     waits, done = RealTimeWaits(), []
 
     def wait_briefly():

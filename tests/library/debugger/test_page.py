@@ -75,10 +75,17 @@ def test_faults_and_calls_are_stops_between_the_steps():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "note_length", "is_cut", "is_shortened"),
-    [(7_000, 2, True, False), (400, 6_000, True, True), (4, 900_000, False, True)],
-    ids=["more events than the player holds", "large messages", "huge values"],
+    [
+        pytest.param(7_000, 2, True, False, id="more events than the player holds", marks=pytest.mark.soak),
+        pytest.param(350, 2, True, False, id="more events than a smaller player holds"),
+        pytest.param(400, 6_000, True, True, id="large messages"),
+        pytest.param(4, 900_000, False, True, id="huge values"),
+    ],
 )
-def test_a_large_run_fits_and_keeps_its_leads_and_its_end(steps, note_length, is_cut, is_shortened):
+def test_a_large_run_fits_and_keeps_its_leads_and_its_end(steps, note_length, is_cut, is_shortened, monkeypatch):
+    if steps == 350:
+        for module in ("debugger.page", "live.trace_columns"):
+            monkeypatch.setattr(f"ds101.{module}.MAX_EVENTS", 1_000)
     recording = chatter(steps, note_length, kept=3)
     lead = recording.steps[len(recording.steps) // 3]
     debugger = Debugger(recording, [Lead("A", lead, "A reason.")])

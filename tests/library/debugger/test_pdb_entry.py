@@ -42,6 +42,7 @@ def session(gauge, brief_analysis, monkeypatch, capsys):
     return run
 
 
+@pytest.mark.in_ci("simulation", "step-model checker")
 @pytest.mark.parametrize("stage", [SIMULATED, EXPLORED], ids=["simulation", "model checker"])
 @pytest.mark.parametrize("last", ["c", "q", "n\nn\nn", "s\n" * 9], ids=["continue", "quit", "next", "step"])
 def test_pdb_stops_in_the_students_code_at_the_chosen_step(session, stage, last):

@@ -11,6 +11,7 @@ from debugger_samples import eventful_run
 from ds101 import Message, Node, Simulation, on
 from ds101.debugger import record
 from ds101.debugger.state_summary import describe_changes, summarize
+from ds101.examples.shop import Ask
 from ds101.model import stable_text
 from ds101.model.stable_text import stable_repr
 
@@ -135,6 +136,14 @@ def test_decorators_and_generators_are_traced_and_a_message_is_shown_as_it_arriv
     assert step.trigger == "Batch(items=[1, 2])"
     assert {"self.calls = 1", "yield items.pop()"} < set(code_of(recording, step.lines))
     assert step.attributes == {"calls": (None, "1"), "total": (None, "3")}
+
+
+def test_the_generated_methods_of_an_examples_message_are_not_listed():
+    class Asking(Node):
+        def start(self):
+            self.question = Ask("apple")
+
+    assert [function.file for function in recorded(Asking).steps[0].functions] == [__file__]
 
 
 def test_a_run_is_cut_short_at_the_deadline():

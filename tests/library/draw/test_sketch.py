@@ -10,7 +10,7 @@ from ds101.draw.spacetime import arrange
 from ds101.history import Operation
 from ds101.text import call_text
 from ds101.trace import Event, Trace
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 
 class Run:

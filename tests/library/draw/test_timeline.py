@@ -1,7 +1,5 @@
 """Timelines are deterministic, have no overlapping text, and have a text form."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ElementTree
 from pathlib import Path
 from typing import Any

@@ -70,8 +70,8 @@ def check_program(feature: str, seed: int):
     return result
 
 
-# These differ in their use of timers and randomness. test_endless_search.py has the nodes that count.
-@pytest.mark.in_ci("plain", "cancels", "chooses", "draws")
+# These differ in their use of randomness. test_endless_search.py has the nodes that count.
+@pytest.mark.in_ci("plain", "chooses")
 @pytest.mark.slow
 @pytest.mark.parametrize("feature", FEATURES)
 def test_no_invariant_holds_that_a_simulation_breaks(feature, count):

@@ -4,10 +4,10 @@ import pytest
 
 from ds101 import Call, Message, Node, Timer, Verdict, explore, on, replay
 from ds101.explorer.schedule import ImpossibleStep
-from ds101.explorer.search_config import narrow_model
 from ds101.labs.checks_version import VERSIONS
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.model_check import ModelCheckStage, NarrowModelCheckStage, explored_stages
+from ds101.model.mode import NARROW_LAB_MODE
 from ds101.puzzles import puzzle
 
 
@@ -377,7 +377,7 @@ def test_late_messages_do_not_change_the_numbers_of_other_messages():
 
 
 def test_the_narrow_model_has_none_of_these_behaviors():
-    with narrow_model():
+    with NARROW_LAB_MODE.applied():
         assert explore(TornBank, 1, clients={"ada": CALLS}, network="fifo", crashes=1, invariants=is_conserved)
         assert explore({"n1": Repeater, "sink": Sink}, invariants=lambda view: len(view.sent(Done)) <= 1)
         assert explore(ELECTION, crashes=1, invariants=has_one_leader)
@@ -385,7 +385,7 @@ def test_the_narrow_model_has_none_of_these_behaviors():
 
 def test_only_the_stages_of_the_course_use_the_narrow_model():
     def verdict(stage_class):
-        with stage_class("search", dict).model():
+        with stage_class("search", dict).mode.applied():
             return explore(ELECTION, crashes=1, invariants=has_one_leader).verdict
 
     assert verdict(ModelCheckStage) is Verdict.BROKEN

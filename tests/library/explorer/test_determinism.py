@@ -1,7 +1,5 @@
 """The model checker caches handler runs, so it must detect nondeterministic handlers and say where they are."""
 
-from __future__ import annotations
-
 import random
 import time
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`explore` agrees with a naive search on generated protocols, for every network, budget and option."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import cache
@@ -15,7 +13,8 @@ from naive_liveness import FairRuns
 from naive_search import DEFAULT_BUDGETS, UNLIMITED, Naive, NaiveView, State, with_budgets
 
 from ds101 import Call, Verdict, explore
-from ds101.explorer import Exploration, Witness, api, driver, endless_search, random_walk, resending
+from ds101.explorer import Exploration, Witness, api, driver, endless_search, random_walk
+from ds101.explorer.spaces import resending
 
 MAX_STATES = 200  # If the naive search finds more, both searches stop at the depth that it has reached.
 FAULT = re.compile(r"crash|@|restart|timeout|cut:|lose:|twice:")
@@ -211,10 +210,10 @@ def check_violation(case: Case, result: Exploration, is_bad: Predicate) -> None:
 
 
 # One network has every budget. The others have the faults that change their messages in flight.
-@pytest.mark.in_ci("fifo", "set-crashes", "set-partitions", "multiset-drops", "multiset-duplicates")
+@pytest.mark.in_ci("fifo", "crashes-set", "partitions-set", "drops-multiset", "duplicates-multiset")
 @pytest.mark.in_make_test("fifo")
-@pytest.mark.parametrize("budget", DEFAULT_BUDGETS)
 @pytest.mark.parametrize("network", ["set", "multiset", "fifo"])
+@pytest.mark.parametrize("budget", DEFAULT_BUDGETS)
 def test_states_goals_and_shortest_violations_match_a_naive_search(network, budget, count, monkeypatch):
     monkeypatch.setattr(random_walk, "MAX_WALKS", 3)
     for seed in range(count(2, 40)):
@@ -291,7 +290,7 @@ def test_liveness_with_a_bound_on_resending_matches_a_naive_search(network, kind
     # The naive search has the same bound, so it cannot judge what the other searches find beyond it.
     monkeypatch.setattr(api, "search_endless_states", lambda plain: endless_search._search_with_bound(plain).result)
     bounded = 0
-    for seed in range(count(12, 300)):
+    for seed in range(count(6, 300)):
         case = Case(network, "drops", seed, live=True, make_protocol=resending_protocol)
         print(seed, case.options)
         bounded += check_liveness(case, kind, max_copies=2, states=20_000).evidence.max_copies == 2

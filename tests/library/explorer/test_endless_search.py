@@ -7,11 +7,11 @@ from itertools import chain, product
 import pytest
 
 from ds101 import Message, Mistake, Node, Timer, Verdict, explore, on, replay
-from ds101.explorer import resending
 from ds101.explorer.limits import Limits
 from ds101.explorer.message_table import Envelope
-from ds101.explorer.networks import OrderedNetwork, UnorderedNetwork
 from ds101.explorer.saturation import SaturatingNetwork
+from ds101.explorer.spaces import resending
+from ds101.explorer.spaces.networks import OrderedNetwork, UnorderedNetwork
 
 on_both_networks = pytest.mark.parametrize("network", ["multiset", "fifo"])
 

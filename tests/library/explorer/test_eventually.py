@@ -6,8 +6,8 @@ from ds101 import Call, Message, Node, Timer, Verdict, explore, on
 from ds101.errors import Mistake
 from ds101.explorer import replay
 from ds101.explorer.limits import Limits
-from ds101.explorer.liveness import Liveness
-from ds101.explorer.probes.determinism import allowing_any_set_order
+from ds101.explorer.liveness.fair_runs import Liveness
+from ds101.model.mode import LAB_MODE
 
 MULTISET = {"network": "multiset"}
 
@@ -241,9 +241,9 @@ def test_a_timer_that_no_other_handler_keeps_resetting_must_fire(node):
     assert result.verdict is Verdict.HOLDS
 
 
-def test_a_lab_still_assumes_that_a_timer_fires_however_often_it_is_reset():
-    with allowing_any_set_order():
-        assert explore(Sleeper, 1, eventually=some_node_passes, **MULTISET).verdict is Verdict.HOLDS
+def test_a_timer_that_keeps_being_reset_need_not_fire_in_a_lab_either():
+    with LAB_MODE.applied():
+        assert explore(Sleeper, 1, eventually=some_node_passes, **MULTISET).verdict is Verdict.BROKEN
 
 
 def test_a_failure_that_only_the_liveness_check_reaches_is_inconclusive():
@@ -273,7 +273,7 @@ class DrawsOnMessage(Yielder):
 @pytest.mark.parametrize("node", [DrawsOnTimer, DrawsOnMessage])
 def test_a_step_that_cannot_be_explored_is_still_an_obligation(node, network):
     assert explore(node, 2, eventually=some_node_passes, network=network).verdict is Verdict.INCONCLUSIVE
-    with allowing_any_set_order():  # as in a lab
+    with LAB_MODE.applied():  # as in a lab
         assert explore(node, 2, eventually=some_node_passes, network=network).needs_clock_or_draw
 
 
@@ -305,7 +305,7 @@ def test_every_phase_of_the_check_stops_at_a_limit(phase, monkeypatch):
         monkeypatch.setattr(Limits, "reached", lambda *_: "the memory limit was reached")
         return original(*arguments)
 
-    monkeypatch.setattr("ds101.explorer.liveness.STATES_PER_CHECK", 1)
+    monkeypatch.setattr("ds101.explorer.liveness.fair_runs.STATES_PER_CHECK", 1)
     monkeypatch.setattr(Liveness, phase, run_without_memory)
     result = explore(Yielder, 2, eventually=some_node_passes, **MULTISET)
     assert (result.verdict, result.why) == (Verdict.INCONCLUSIVE, "the memory limit was reached")

@@ -1,7 +1,5 @@
 """States that differ only in their past stay distinct if an invariant reads that past."""
 
-from __future__ import annotations
-
 import pytest
 from gallery import register
 

@@ -1,7 +1,5 @@
 """A search never holds if a handler depends on a clock, an unseeded generator or a changing global."""
 
-from __future__ import annotations
-
 import importlib
 import random
 import runpy
@@ -17,7 +15,7 @@ from ds101 import Node, Simulation, Timer, Verdict, explore, on
 from ds101.explorer import Exploration
 from ds101.explorer.probes.readings import HIGHEST, Readings
 from ds101.introspection.substitutes import substitute_for
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 
 
 class Tick(Timer):
@@ -103,6 +101,8 @@ DRAWS = [
     ("from random import Random", "return Random().random() < 1e-9", "an unseeded Random()"),
     ("import random", "return random.SystemRandom().random() < 1e-9", "SystemRandom()"),
     ("import uuid", "return uuid.uuid4().hex.startswith('00000000')", "uuid.uuid4()"),
+    ("import uuid", "return uuid.uuid8().hex.startswith('00000000')", "uuid.uuid8()"),
+    ("import uuid", "return uuid.uuid8(1, c=2).hex[13:16] == 'fff'", "uuid.uuid8()"),
     ("import secrets", "return secrets.randbelow(10**9) == 5", "secrets.randbelow()"),
     ("from secrets import token_hex", "return token_hex(4) == 'ffffffff'", "secrets.token_hex()"),
     ("import os", "return os.urandom(4) == bytes(4)", "os.urandom()"),
@@ -179,6 +179,7 @@ HARMLESS = [
     ("import datetime", "return type(datetime.date(2020, 1, 1)) is not datetime.date"),
     ("import random", "draws = random.Random()\ndraws.seed(1)\nself.value = draws.randrange(99), draws.random()"),
     ("import uuid", "self.log(uuid.uuid4())"),
+    ("import uuid", "self.value = uuid.uuid8(0, 2, c=3).hex\nreturn self.value.startswith('f')"),
     ("import random", "return random.Random(1).random() > 0.5"),
     ("import random", "random.seed(1)\nreturn random.random() > 0.5"),
     ("import random", "return not isinstance(self.random, random.Random)"),
@@ -339,5 +340,5 @@ def test_a_substitute_reads_the_real_clock_in_another_thread():
 
 
 def test_a_lab_accepts_a_solution_that_rarely_depends_on_an_outside_input():
-    with accepting_any_design():
+    with LAB_MODE.applied():
         assert search(lambda node: random.random() < 1e-9 or time.time() > 7e9).verdict is Verdict.HOLDS

@@ -76,7 +76,7 @@ def test_an_invalid_draw_crashes_the_node_as_it_does_elsewhere(draw):
 
 
 def test_too_many_initial_states_are_inconclusive(monkeypatch):
-    monkeypatch.setattr("ds101.explorer.initial_states.MAX_INITIAL_STATES", 200)
+    monkeypatch.setattr("ds101.explorer.spaces.initial_states.MAX_INITIAL_STATES", 200)
     result = explore(drawing(lambda random: random.randrange(100)), 5, invariants=lambda view: True)
     assert result.verdict is Verdict.INCONCLUSIVE
     assert "initial states" in result.why

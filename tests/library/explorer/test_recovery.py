@@ -5,8 +5,9 @@ import pickle
 import pytest
 
 from ds101 import Message, Mistake, Node, Timer, Verdict, explore, on, puzzle
-from ds101.explorer import random_walk, replay, resending
-from ds101.explorer.probes.determinism import allowing_any_set_order
+from ds101.explorer import random_walk, replay
+from ds101.explorer.spaces import resending
+from ds101.model.mode import LAB_MODE
 
 both_kinds = pytest.mark.parametrize("kind", ["eventually", pytest.param("eventually_always", marks=pytest.mark.soak)])
 
@@ -119,7 +120,7 @@ def test_unlimited_faults_can_recur_forever(budget):
 def test_a_search_without_a_fair_run_is_inconclusive(kind):
     unexplored = model(DrawsToResume, kind, start="outbox.crash")
     assert explore(**unexplored).verdict is Verdict.INCONCLUSIVE
-    with allowing_any_set_order():  # A lab tries no sample of the draw.
+    with LAB_MODE.applied():  # A lab tries no sample of the draw.
         assert explore(**unexplored).verdict is Verdict.INCONCLUSIVE
     result = explore(**model(FailsToResume, kind, start="outbox.crash", prunes=lambda view: True))
     assert result.verdict is Verdict.INCONCLUSIVE
@@ -158,11 +159,6 @@ def test_a_counterexample_names_the_fault_that_never_ends_and_the_remedy(faults,
     for report in (repr(result), str(result.violation), result._repr_mimebundle_()["text/html"]):
         expected = f"In this run, {fact}. If your system model assumes recovery, pass recovers=True{remedy}"
         assert expected in " ".join(report.split())
-
-
-def test_a_lab_gives_no_advice_about_the_arguments_of_its_search():
-    with allowing_any_set_order():
-        assert explore(**model(SendsOnce, recovers=False, crashes=1)).violation.lasting_faults == ""
 
 
 def test_a_saved_counterexample_replays_without_the_option():

@@ -3,7 +3,7 @@
 import pytest
 
 from ds101 import Call, Message, Node, Timer, Verdict, explore, on, replay
-from ds101.explorer import resending
+from ds101.explorer.spaces import resending
 
 NETWORKS = ["multiset", "fifo"]
 

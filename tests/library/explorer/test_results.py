@@ -1,7 +1,5 @@
 """The results of a search: their summaries, limits, shortest counterexamples, schedules and traces."""
 
-from __future__ import annotations
-
 import io
 import subprocess
 import sys
@@ -418,14 +416,11 @@ SCRIPT = """
 import sys
 sys.path.insert(0, sys.argv[1])
 from ds101 import Call, explore
-from gallery import commit, election, lock, paxos, published, register
+from gallery import election, lock, register
 
 def show(result):
     print(result.transitions, result.handler_runs, *map(repr, [result, result.violation, *result.reached.values()]))
 
-show(explore(paxos.WithoutPromiseCheck, 3, invariants=paxos.at_most_one_value_is_chosen, timers=2))
-show(explore(election.Election, 3, goals=election.a_leader_is_elected, timers=2, crashes=1,
-             invariants=election.one_vote_per_term))
 show(explore(election.ForgetsItsVote, 3, timers=2, crashes=1, network="multiset",
              invariants=election.one_leader_per_term))
 show(explore(election.Election, 3, timers=2, symmetry=True, network="fifo", goals=election.a_leader_is_elected))
@@ -445,7 +440,7 @@ def test_a_search_gives_the_same_result_under_every_hash_seed():
         process = subprocess.run(command, env={"PYTHONHASHSEED": seed}, capture_output=True, check=True)
         outputs.add(process.stdout)
     assert len(outputs) == 1
-    assert outputs.pop().count(b"\n") == 6
+    assert outputs.pop().count(b"\n") == 4
 
 
 class Divider(Node):

@@ -1,7 +1,5 @@
 """How handler failures, the depth limit and prunes interact with the order in which states are searched."""
 
-from __future__ import annotations
-
 from ds101 import Node, Timer, explore, on
 from ds101.explorer import driver
 

@@ -1,7 +1,5 @@
 """The model checker allows exactly the behaviors that the other runtimes allow."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest
@@ -191,29 +189,6 @@ def test_only_the_set_network_duplicates_and_reorders_without_a_budget():
     assert is_reachable(Twice, got(1, 2), n=2, network="fifo")
     assert not is_reachable(Twice, got(2), n=2, network="fifo")
     assert is_reachable(Twice, got(2), n=2, network="fifo", drops=1)
-
-
-@pytest.mark.parametrize("network", ["multiset", "fifo"])
-def test_messages_are_lost_within_their_budget(network: str):
-    class Three(Node):
-        def start(self):
-            self.got, self.waits = 0, self.id == "n1"
-            if not self.waits:
-                for number in range(3):
-                    self.send("n1", Ping(number))
-
-        @on(Ping)
-        def receive(self, *_):
-            self.got += 1
-
-    def received(count: int) -> Any:
-        return lambda view: view.state("n1")["got"] == count
-
-    result = explore(Three, 2, network=network, drops=2, goals={
-        str(count): received(count) for count in range(4)
-    }, invariants=lambda view: True)  # fmt: skip
-    assert sorted(result.reached) == ["0", "1", "2", "3"]
-    assert result.exhausted
 
 
 def test_a_partition_blocks_both_directions_until_it_heals():

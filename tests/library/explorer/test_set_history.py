@@ -1,7 +1,5 @@
 """A search never holds if a handler depends on an order that the history of a set determines."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 
@@ -9,7 +7,7 @@ import pytest
 
 from ds101 import Message, Mistake, Node, Timer, Verdict, explore, on
 from ds101.explorer import Exploration
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 
 
 class Step(Timer):
@@ -136,5 +134,5 @@ def test_small_integers_that_never_collide_may_be_iterated_over():
 
 
 def test_a_lab_accepts_a_solution_that_pops_from_a_set():
-    with accepting_any_design():
+    with LAB_MODE.applied():
         assert search(adding(0, 2**20), lambda node: node.jobs.pop()).verdict is Verdict.HOLDS

@@ -1,7 +1,5 @@
 """Searches that continue from a schedule. `test_differential.py` covers them on generated protocols."""
 
-from __future__ import annotations
-
 import pytest
 
 from ds101 import Message, Mistake, Node, Timer, explore, on

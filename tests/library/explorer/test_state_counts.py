@@ -1,7 +1,5 @@
 """State counts, compared with published figures and with an independent search."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Detection of protocols and predicates that lack the declared symmetry."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest
@@ -105,15 +103,16 @@ def test_a_bug_in_another_node_that_only_one_member_triggers_is_found(favorite):
         def hello(self, _, sender):
             assert sender != favorite
 
-    with pytest.warns(UserWarning, match=r"Biased\.hello treats .* continues without symmetry"):
-        result = explore(with_hub(Biased), timers=1, symmetry=WORKERS)
+    result = explore(with_hub(Biased), timers=1, symmetry=WORKERS)
+    assert result.evidence.asymmetry.startswith("Biased.hello treats")
     assert result.violation.schedule == f"{favorite}!Tick {favorite}>hub.Hello"
 
 
 def test_a_client_that_names_a_member_turns_the_reduction_off():
     options = {"timers": 1, "clients": {"c1": [Call("hub", Watch("w2"))]}}
-    with pytest.warns(UserWarning, match="The client c1 treats"):
-        result = explore(with_hub(Hub), symmetry=WORKERS, **options)
+    result = explore(with_hub(Hub), symmetry=WORKERS, **options)
+    assert "symmetry was not used. The client c1 treats" in str(result.evidence)
+    assert "The client c1 treats" in explore(with_hub(Hub), symmetry=WORKERS, states=3, **options).why
     assert result.states == explore(with_hub(Hub), **options).states
 
 
@@ -153,6 +152,6 @@ class KeepsFirstSender(Greeter):
 
 @pytest.mark.parametrize("node_class", [SendsDict, KeepsFirstSender])
 def test_a_dict_whose_order_matters_turns_the_reduction_off(node_class):
-    with pytest.warns(UserWarning, match="dict.* cannot preserve"):
-        result = explore(node_class, 3, timers=2, symmetry=True)
+    result = explore(node_class, 3, timers=2, symmetry=True)
+    assert "cannot preserve" in result.evidence.asymmetry
     assert result.states == explore(node_class, 3, timers=2).states

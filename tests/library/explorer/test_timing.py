@@ -1,11 +1,9 @@
 """A node's timers are ordered exactly as far as their durations require."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 
-from ds101.explorer.timer_order import TimerRequest, Timers, after_handler, due, without
+from ds101.explorer.handlers.timer_order import TimerRequest, Timers, after_handler, due, without
 from ds101.world.effects import TimerKey
 
 A, B, C = (TimerKey(name, b"{}") for name in "ABC")

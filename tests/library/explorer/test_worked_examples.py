@@ -1,11 +1,11 @@
 """The worked examples in the docstrings of space.py and transitions.py describe what the code really does."""
 
 from ds101 import Message, Node, on
-from ds101.explorer.budgets import Budgets
-from ds101.explorer.duplicating_network_space import DuplicatingNetworkSpace
-from ds101.explorer.initial_states import initial_runs
-from ds101.explorer.space import StateFeatures
-from ds101.explorer.transitions import START
+from ds101.explorer.spaces.budgets import Budgets
+from ds101.explorer.spaces.duplicating_network_space import DuplicatingNetworkSpace
+from ds101.explorer.spaces.initial_states import initial_runs
+from ds101.explorer.spaces.space import StateFeatures
+from ds101.explorer.spaces.transitions import START
 
 
 class Ping(Message):

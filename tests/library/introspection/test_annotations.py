@@ -1,4 +1,4 @@
-"""Annotations may use forward references and undefined names, with the `__future__` import or on Python 3.14."""
+"""Annotations may use forward references and undefined names, with or without the `__future__` import."""
 
 import subprocess
 import sys
@@ -51,13 +51,10 @@ GROWN = (
 )
 WATERED = "water | 7 Plant(height=3, leaf=Leaf(width=4, next=None), smaller=None)"
 REJECTED = "water crashed with Mistake: Plant.height must be an int, but it is 'high' (a str). "
-needs_lazy_annotations = pytest.mark.needs("python3.14")
 
 
 @pytest.mark.cluster
-@pytest.mark.parametrize(
-    "header", ["from __future__ import annotations", pytest.param("", marks=needs_lazy_annotations)]
-)
+@pytest.mark.parametrize("header", ["from __future__ import annotations", ""])
 def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
     program = tmp_path / "plants.py"
     program.write_text(header + PROGRAM, encoding="utf-8")
@@ -67,7 +64,6 @@ def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
     assert (watered, rejected.startswith(REJECTED), grown, result.stderr) == (WATERED, True, [GROWN, GROWN], "")
 
 
-@needs_lazy_annotations
 def test_restoring_shared_variables_does_not_refill_the_dict_of_an_annotated_class():
     namespace = {"__name__": "__main__"}
     exec("class Plant:\n    height: int = 1", namespace)

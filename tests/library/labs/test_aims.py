@@ -1,7 +1,5 @@
 """An aimed stage verifies that its trials reach their situation, and a report says so if most of them do not."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

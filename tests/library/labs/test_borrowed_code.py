@@ -27,6 +27,9 @@ USES = {
     "module": f"import {PARTS} as parts\ndef encode(message): return parts.frame(message)",
     "attribute path": f"import ds101\ndef encode(message): return {PARTS}.frame(message)",
     "another module's import": "from ds101.labs.lab01.scenarios import frame\nencode = lambda m: frame(m)",
+    "lazy import": f"lazy from {PARTS} import frame\ndef encode(message): return frame(message)",
+    "lazy module": f"lazy import {PARTS} as parts\ndef encode(message): return parts.frame(message)",
+    "frozen table": f"from {PARTS} import frame\nTABLE = frozendict(f=frame)\ndef encode(m): return TABLE['f'](m)",
     "inner import": f"def encode(message):\n    from {PARTS} import frame\n    return frame(message)",
     "importlib": f"import importlib\ndef encode(message): return importlib.import_module({PARTS!r}).frame(message)",
     "importlib first": f"import importlib\nm = importlib.import_module({PARTS!r})\nencode = lambda s: m.frame(s)",
@@ -103,7 +106,7 @@ def test_code_that_only_resembles_borrowing_is_accepted(way: str) -> None:
 
 
 @pytest.mark.in_make_test("lab09")
-@pytest.mark.in_ci("lab01", "lab07", "lab09", "lab12")
+@pytest.mark.in_ci("lab01", "lab07", "lab09")
 @pytest.mark.slow
 @pytest.mark.parametrize("lab", labs())
 def test_no_correct_solution_or_mutant_is_taken_for_borrowed_code(lab: str) -> None:

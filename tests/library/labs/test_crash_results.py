@@ -3,6 +3,7 @@
 import pickle
 
 import pytest
+from short_checks import final_result
 
 from ds101 import Call, Cluster, Message, Node, NodeError, Simulation, explore, on
 from ds101.checks.result import holds
@@ -64,12 +65,7 @@ in_every_runtime = pytest.mark.parametrize(
 
 def result_of(node, stage):
     prop = Property("lab97", "works", "It works.", 1, "", ("Worker",), lambda run: holds(), {"stages": (stage,)})
-    steps = judge_in_stages({"Worker": node}, [prop], Effort()).judge(prop)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as stop:
-            return stop.value
+    return final_result(judge_in_stages({"Worker": node}, [prop], Effort()).judge(prop))
 
 
 def error_of(node, runtime=Simulation):

@@ -1,7 +1,5 @@
 """In every lab, a message that the course does not know neither costs a correct solution points nor hides a bug."""
 
-from __future__ import annotations
-
 from itertools import islice
 from random import Random
 
@@ -12,7 +10,7 @@ from autograder.mutants import labs, mutant_named, parts_of, reference
 from ds101 import Message, Node, Timer, on
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import judge_in_stages
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run
 from ds101.verdict import Verdict
 

@@ -7,7 +7,7 @@ from ds101 import on
 from ds101.labs import lab09, lab13
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
-from ds101.labs.stages.explain_failure import explain_run
+from ds101.labs.stages.explanations.explain_failure import explain_run
 from ds101.reports.card.composition import card_of, step_card
 from ds101.reports.report import Report
 

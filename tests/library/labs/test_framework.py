@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from cards import unwrapped
+from short_checks import final_result
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.errors import Mistake, NotYet
@@ -190,13 +191,7 @@ def example_property() -> Property:
 
 
 def result_of(prop: Property, parts: Parts, effort: Effort) -> CheckResult:
-    steps = judge_by_cases(parts, [prop], effort).judge(prop)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as stop:
-            result: CheckResult = stop.value
-            return result
+    return final_result(judge_by_cases(parts, [prop], effort).judge(prop))
 
 
 def first(values: tuple[int, ...]) -> int | None:

@@ -1,7 +1,5 @@
 """Labs 09, 12 and 13: a message that the network could have duplicated or delayed costs no points."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest
@@ -70,6 +68,7 @@ class Echo(Timer):
     left: int
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("habit", ["old ones first", "old ones last"])
 @pytest.mark.parametrize("lab", ["lab12", "lab13"])
 def test_a_raft_node_may_send_earlier_messages_again(lab, habit):

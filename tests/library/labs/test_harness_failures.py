@@ -8,7 +8,7 @@ from copy import copy
 from dataclasses import replace
 
 import pytest
-from short_checks import limit_trials
+from short_checks import final_result, limit_trials
 
 from autograder.judge.errors import HandlerStuck, SandboxExited, SandboxLost
 from autograder.judge.time_limit import OutOfTime, time_limit
@@ -71,12 +71,7 @@ EXPLORED = ModelCheckStage("explored", ticker_class, n=1)
 
 def result_of(node, *stages, check=lambda run: holds(), live=False):
     prop = Property("lab97", "ticks", "It ticks.", 1, "", ("Ticker",), check, {"stages": stages, "liveness": live})
-    steps = judge_in_stages({"Ticker": node}, [prop], Effort()).judge(prop)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as stop:
-            return stop.value
+    return final_result(judge_in_stages({"Ticker": node}, [prop], Effort()).judge(prop))
 
 
 def fail_to_start(monkeypatch, error, times):
@@ -130,6 +125,13 @@ def test_a_machine_that_cannot_start_processes_makes_the_check_inconclusive(monk
     assert (result.verdict, result.unseen) == (Verdict.INCONCLUSIVE, False)
     assert "says nothing about your solution" in result.headline
     assert (str(error) or "MemoryError") in result.headline
+
+
+@pytest.mark.parametrize("code", [errno.EFBIG, errno.ENOSPC, errno.EMFILE])
+def test_only_a_full_disk_gets_the_advice_to_free_space(monkeypatch, code):
+    fail_to_start(monkeypatch, OSError(code, os.strerror(code)), times=100)
+    advice = "Close other programs" if code == errno.EMFILE else "Free some disk space"
+    assert f"{advice} and run the check again" in result_of(Ticker, REAL).headline
 
 
 @pytest.mark.cluster

@@ -1,6 +1,7 @@
 """No message from a student's node crashes the course's nodes, or hides a bug from the properties."""
 
 import pytest
+from short_checks import final_result
 
 from ds101 import Call, Node, Timer, on
 from ds101.checks.result import broken, holds
@@ -136,12 +137,7 @@ STAGES = pytest.mark.parametrize(
 def result_of(node, *stages, check=only_correct_results, replay=""):
     prop = Property("lab97", "quotients", "It divides.", 1, "", ("Asker",), check, {"stages": stages})
     evaluator = judge_in_stages({"Asker": node}, [prop], Effort(replay=replay))
-    steps = evaluator.judge(prop)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as stop:
-            return evaluator.explain(prop, stop.value)
+    return evaluator.explain(prop, final_result(evaluator.judge(prop)))
 
 
 @STAGES

@@ -32,12 +32,13 @@ from ds101.debugger import analysis
 from ds101.errors import Mistake, NotYet
 from ds101.labs import check, judge
 from ds101.labs.specification import Effort
-from ds101.labs.stages import ProcessStage, SimulationStage, explain_failure, investigation, pinned_steps
+from ds101.labs.stages import ProcessStage, SimulationStage, investigation
 from ds101.labs.stages import simulation as simulation_stage
-from ds101.labs.stages.harness_nodes import ProtocolViolationError
+from ds101.labs.stages.explanations import explain_failure, pinned_steps
+from ds101.labs.stages.harness.harness_nodes import ProtocolViolationError
 from ds101.reports.card.composition import card_of
 from ds101.trials import Trial
-from ds101.trials.fault_timeline import Span
+from ds101.trials.faults.fault_timeline import Span
 
 pytestmark = pytest.mark.usefixtures("gauge")
 HARNESS = {"__name__": "ds101.labs.lab96", "ProtocolViolationError": ProtocolViolationError}  # A harness's globals.

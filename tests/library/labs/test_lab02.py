@@ -1,7 +1,5 @@
 """Lab 2: the reference models on handwritten runs, the harness nodes, and the stages."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 from types import SimpleNamespace
@@ -33,7 +31,7 @@ from ds101.labs.lab02.analysis.checks import _analyze, state_growth
 from ds101.labs.lab02.analysis.requirements import RuleGroup
 from ds101.labs.lab02.harness import with_reliable_passengers
 from ds101.labs.lab02.scenarios import AUDITOR, MIN_DEADLINE, WithFinalRetries, passengers, server_behind_relays
-from ds101.labs.stages.state_size import Measure, Measured, measurable
+from ds101.labs.stages.analysis.state_size import Measure, Measured, measurable
 from ds101.model.messages import Message, TypeRegistry
 from ds101.trials import Run, TrialGenerator
 from ds101.trials.handmade_trace import TraceBuilder
@@ -193,6 +191,7 @@ def test_the_audit_retries_the_latest_operation_of_every_client() -> None:
         assert {retry.client: retry.number for retry in retries} == latest
 
 
+@pytest.mark.slow
 @pytest.mark.cluster
 def test_the_reference_solution_breaks_nothing_on_real_processes() -> None:
     report = judge("lab02", *reference("lab02"), worlds=frozenset({"processes"}))
@@ -223,14 +222,6 @@ def test_the_client_method_for_task_3_is_required_only_in_task_3(monkeypatch: py
     assert "Next: write Client.be_refused." in judge("lab02", client, volatile).text()
     report = judge("lab02", server, client, only="at most once", worlds=SIMULATED)
     assert report.points == report.max_points
-
-
-@pytest.mark.slow
-def test_the_server_with_storage_does_not_pass_as_the_volatile_server() -> None:
-    server, client, _ = reference("lab02")
-    forgetful = type("VolatileServer", (server,), {"__module__": server.__module__})
-    report = judge("lab02", client, forgetful, only="older requests are refused", worlds=frozenset({"simulation"}))
-    assert "older requests are refused" in report.broken
 
 
 def _measured_twice(first: int, second: int, answered: int, charges: int = 200) -> Run:

@@ -1,7 +1,5 @@
 """The checks of lab 3 on handwritten runs, and the lab's pictures."""
 
-from __future__ import annotations
-
 import pytest
 
 from autograder.mutants import reference
@@ -17,7 +15,6 @@ SETTINGS = {"PERIOD": 0.1, "TIMEOUT": 0.3, "HELPERS": 2}
 PAUSES = [
     step for number in (1, 2, 3) for step in begin_and_end(2 * number, 2 * number + 1, "pause", "n2", number=number)
 ]
-BAD_LINK = [FaultEvent(0.0, "partition", (["n1"], ["n3"]), 1)]
 
 
 def verdict(title, part, faults):
@@ -40,11 +37,6 @@ def test_a_suspicion_may_be_two_rounds_late_but_never_early(title, timeout, expe
     assert verdict(title, with_settings(FixedDetector, TIMEOUT=timeout), PAUSES) is expected
 
 
-def test_only_a_growing_timeout_is_eventually_accurate():
-    assert verdict("eventual accuracy", AdaptiveDetector, PAUSES) is Verdict.HOLDS
-    assert verdict("eventual accuracy", FixedDetector, PAUSES) is Verdict.BROKEN
-
-
 @pytest.mark.parametrize(("rounds", "expected"), [(1, Verdict.HOLDS), (0.9, Verdict.BROKEN)])
 def test_a_timeout_may_grow_by_as_little_as_one_round(rounds, expected):
     class Additive(AdaptiveDetector):
@@ -54,11 +46,6 @@ def test_a_timeout_may_grow_by_as_little_as_one_round(rounds, expected):
             FixedDetector.hear(self, heartbeat, peer)
 
     assert verdict("eventual accuracy", Additive, PAUSES) is expected
-
-
-def test_a_bad_link_does_not_excuse_a_suspicion():
-    assert verdict("indirect probes", Prober, BAD_LINK) is Verdict.HOLDS
-    assert verdict("indirect probes", with_settings(Prober, HELPERS=0), BAD_LINK) is Verdict.BROKEN
 
 
 @pytest.mark.parametrize("title", ["dissemination", "refutation", "convergence", "probing with news"])

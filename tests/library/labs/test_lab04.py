@@ -1,7 +1,5 @@
 """The checks of lab 04 on handwritten runs, and the lab's pictures."""
 
-from __future__ import annotations
-
 import pytest
 
 from autograder.mutants import listed, mutant_named, reference
@@ -9,7 +7,7 @@ from autograder.mutants.lab04 import CORRECT, PAY, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis import Monitor, RuleGroup, monitor_of
 from ds101.labs.lab04.harness import behind
-from ds101.labs.lab04.properties import backoff, health_checks, least_outstanding, one_reply, retry_budget, round_robin
+from ds101.labs.lab04.properties import backoff, health_checks, one_reply, retry_budget, round_robin
 from ds101.labs.lab04.scenarios import stream
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
@@ -41,21 +39,12 @@ def test_a_backend_that_is_down_is_skipped_and_used_again_after_its_restart():
     assert {prop.check(run).verdict for prop in (one_reply, health_checks, round_robin)} == {Verdict.HOLDS}
 
 
-def test_a_request_to_a_dead_backend_breaks_only_the_rule_for_health_checks():
-    assert Monitor(run_of(buggy("no eviction"), crash=True)).violations.keys() == {RuleGroup.HEALTH}
-
-
 def test_the_margin_for_real_processes_extends_the_deadlines():
     assert not Monitor(run_of(buggy("late eviction"), crash=True, margin=0.5)).violations
 
 
 def test_a_run_without_a_response_proves_nothing():
     assert one_reply.check(run_of(Balancer, service=(5.0,), requests=2)).verdict is Verdict.INCONCLUSIVE
-
-
-@pytest.mark.parametrize(("part", "verdict"), [(Balancer, Verdict.BROKEN), (LeastLoaded, Verdict.HOLDS)])
-def test_taking_turns_does_not_count_as_choosing_the_lowest_load(part, verdict):
-    assert least_outstanding.check(run_of(part, service=(0.01, 0.5), TIMEOUT=0.8)).verdict is verdict
 
 
 def test_the_monitor_counts_the_retries_that_the_budget_pays_for():
@@ -92,6 +81,7 @@ def test_a_timer_of_its_own_may_be_late_by_one_round_of_health_checks(factor, is
     assert (RuleGroup.REPLY in monitor_of(run_of(balancer, service=(5.0,))).violations) == is_broken
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variant", CORRECT, ids=lambda variant: variant.name)
 def test_a_harmless_variant_may_retry_while_results_are_late_and_a_backend_is_down(variant):
     _, _, retrying, _ = variant.parts()
@@ -99,6 +89,7 @@ def test_a_harmless_variant_may_retry_while_results_are_late_and_a_backend_is_do
     assert retry_budget.check(run).verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variant", CORRECT, ids=lambda variant: variant.name)
 def test_a_harmless_variant_may_run_out_of_tokens_while_its_only_backend_is_down(variant):
     _, _, retrying, _ = variant.parts()
@@ -144,6 +135,7 @@ COMMON_BUGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("part", "bug", "step", "headline"),
     [

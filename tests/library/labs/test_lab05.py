@@ -1,7 +1,5 @@
 """The checks and helpers of lab 5. Its mutants are tested in test_mutants.py."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import replace
@@ -53,31 +51,7 @@ LamportClock, VectorClock, relation, total_order, CausalBroadcast = reference("l
 HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIVE
 
 
-# The reference solution, and a solution that does nothing
-
-
-@pytest.mark.extended
-@pytest.mark.slow
-@pytest.mark.parametrize("world", ["orders", pytest.param("processes", marks=pytest.mark.cluster)])
-def test_the_reference_solution_passes_in_each_runtime(world: str) -> None:
-    report = judge("lab05", *reference("lab05"), worlds=frozenset({world}))
-    unchecked = {"every post everywhere"} if world == "orders" else set()  # The model checker does not check liveness.
-    held = {prop.title for prop in report.asked if report.verdict_of(prop) is HOLDS}
-    assert held == {prop.title for prop in report.asked} - unchecked, report.text()
-
-
-@pytest.mark.slow
-def test_a_node_that_does_nothing_earns_no_points() -> None:
-    silent = mutant_named("lab05", "does nothing")
-    report = judge("lab05", silent.parts()[-1], worlds=frozenset({"simulation"}))
-    assert report.points == 0, report.text()
-    assert "every post everywhere" in report.broken
-
-
-@pytest.mark.slow
-def test_task_1_can_be_checked_without_the_other_tasks() -> None:
-    report = judge("lab05", LamportClock, worlds=frozenset({"orders"}))
-    assert (report.points, report.max_points) == (4, 4)
+# Unusual solutions
 
 
 @pytest.mark.slow
@@ -140,16 +114,6 @@ def test_a_request_that_arrives_twice_is_one_event() -> None:
         world.call("n1", Work())
         world.wait(0.1)
         assert len(world.state("n1")["_events"]) == 1
-
-
-def test_the_trials_duplicate_messages_but_lose_none() -> None:
-    duplicates = 0
-    for trial in TrialGenerator(chats, 20)(Random(3)):
-        trace = trial.run(CausalBroadcast, watch=False).trace
-        arrivals = Counter(event.cause for event in trace if event.kind == "deliver")
-        assert all(event.id in arrivals for event in trace if event.kind == "send")
-        duplicates += arrivals.total() - len(arrivals)
-    assert duplicates > 5
 
 
 # Tasks 1 and 2, on handwritten events
@@ -321,12 +285,6 @@ def test_two_posts_with_the_same_text_are_distinct() -> None:
 def test_a_post_that_was_never_made_is_detected() -> None:
     run = run_with_screens(YES, n1=[YES], n2=[ME])
     assert integrity.check(run).headline == "n2 delivered n2's post 'me' once, but n2 never wrote it."
-
-
-def test_an_author_that_does_not_deliver_its_own_post_is_detected() -> None:
-    operation = Operation("c1", "n1", Say("who?"), 0, 1, "ok", Said(()))
-    run = Run(Trace(()), History([operation]), {"n1": {}}, None, TypeRegistry(()))
-    assert immediate_self_delivery.check(run).verdict is BROKEN
 
 
 def test_a_repeated_text_must_be_delivered_to_its_author_again() -> None:

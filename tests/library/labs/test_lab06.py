@@ -1,7 +1,5 @@
 """The checks of lab 6 on handwritten runs. Its mutants are tested in test_mutants.py."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,16 +1,14 @@
 """Lab 7: the file server, and the checks on handwritten runs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 
 import pytest
 from paths import SAMPLES
+from solution_files import parts_in
 
 from autograder.mutants import parts_of, reference, reference_source
 from ds101 import Cluster, Simulation
-from ds101.checking.loading.submission import parts_in
 from ds101.history import History, Operation
 from ds101.labs import judge
 from ds101.labs.lab07 import COUNT, PAGES, Task, Wait, deploy, half_a_file

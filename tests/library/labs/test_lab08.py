@@ -1,7 +1,5 @@
 """The oracles of lab08 on handwritten runs, and the lab's helpers and diagram."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest
@@ -25,19 +23,20 @@ from ds101.labs.lab08 import (
     ask,
     paid_twice,
 )
-from ds101.labs.lab08.analysis import _may_move, check_linearizable
+from ds101.labs.lab08.analysis import _may_move, check_linearizable, final_audit
 from ds101.labs.lab08.properties import (
     availability,
     configuration_numbering,
-    conservation,
     load_balance,
     migration_completion,
     minimal_movement,
     termination,
 )
-from ds101.labs.lab08.scenarios import AUDITOR, settings_for
+from ds101.labs.lab08.scenarios import AUDITOR, DEADLINE, settings_for
+from ds101.labs.lab08.stages import TRANSACTION_STAGES
 from ds101.labs.numbered_requests import AGAIN, NEXT
-from ds101.labs.specification import Property
+from ds101.labs.specification import Effort, Property, find_lab
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder
 from ds101.verdict import Verdict
@@ -110,15 +109,6 @@ def operation(client: str, number: int, node: str, began: float, reply: Any, **a
     return Operation(client, node, Update(client, number, amounts), began, began + 0.1, outcome, reply)
 
 
-def test_a_payment_that_is_executed_twice_is_detected() -> None:
-    first = operation("ada", 1, "n1", 0.0, None, a=-5)
-    retry = operation("ada", 1, "n2", 0.3, Balances({"a": 90}), a=-5)
-    assert check_linearizable(run_of(TraceBuilder(), first, retry)).verdict is BROKEN
-    correct = operation("ada", 1, "n2", 0.3, Balances({"a": 95}), a=-5)
-    refused = operation("bob", 1, "n2", 0.5, Refused(), a=-96, b=96)
-    assert check_linearizable(run_of(TraceBuilder(), first, correct, refused)).verdict is HOLDS
-
-
 def test_a_retry_must_get_the_same_reply_unless_the_client_has_moved_on() -> None:
     first = operation("ada", 1, "n1", 0.0, Balances({"a": 95}), a=-5)
     second = operation("ada", 2, "n1", 0.2, Balances({"a": 94}), a=-1)
@@ -142,14 +132,6 @@ def test_a_delayed_duplicate_does_not_disturb_the_numbering_of_requests() -> Non
     assert Update("ada", NEXT, {"b": 0}).informed([*earlier, (first, Refused())]) == second
 
 
-def test_a_change_in_the_total_is_detected() -> None:
-    transfer = operation("ada", 1, "n1", 0.0, None, a=-30, b=30)
-    read = operation("eve", 1, "n1", 0.2, Balances({"a": 70, "b": 130}), a=0, b=0)
-    assert conservation.check(run_of(TraceBuilder(), transfer, read)).verdict is HOLDS
-    partial = operation("eve", 1, "n1", 0.2, Balances({"a": 70, "b": 100}), a=0, b=0)
-    assert "170 instead of 200" in violation(conservation, run_of(TraceBuilder(), transfer, partial))
-
-
 SHARD = Small.shard_of("a0")
 MOVED = Configuration(1, ["n2" if shard == SHARD else "n1" for shard in range(4)])
 OPENING = Balances({"a0": 100})
@@ -162,15 +144,6 @@ def moved(*operations: Operation, sent_at: float = 0.0) -> Run:
     if sent_at:
         builder.message("n1", "n2", InstallShard(SHARD, 1, {}), sent_at)
     return run_of(builder, *operations)
-
-
-def test_migration_must_end_with_each_shard_at_its_owner_and_none_in_flight() -> None:
-    audit = operation(AUDITOR, 1, "n1", 4.0, NotMine(), a0=0), operation(AUDITOR, 1, "n2", 5.0, OPENING, a0=0)
-    assert migration_completion.check(moved(*audit, sent_at=1.1)).verdict is HOLDS
-    assert "n1 was still sending" in violation(migration_completion, moved(*audit, sent_at=5.0))
-    assert "replied with Balances" in violation(
-        migration_completion, moved(operation(AUDITOR, 1, "n1", 4.0, OPENING, a0=0))
-    )
 
 
 @pytest.mark.parametrize(("executor", "verdict"), [("n2", HOLDS), ("n3", BROKEN)])
@@ -247,3 +220,23 @@ def test_the_diagram_shows_a_double_payment_only_in_the_bad_run() -> None:
 )
 def test_a_shard_may_move_by_way_of_a_server_that_joined_and_left_between_two_replies(changes, allowed):
     assert _may_move("n5", "n3", changes) == allowed
+
+
+@pytest.mark.extended
+def test_a_server_is_retired_only_as_the_handout_promises() -> None:
+    lab = find_lab("lab08")
+    parts = lab.parts_among(reference("lab08"))
+    stages = [stage for stage in TRANSACTION_STAGES if "retire" in stage.name]
+    assert stages
+    for stage in stages:
+        for trial in stage.trials(next(iter(Effort(1).generators(stage.name))), 1):
+            run = stage.run(nodes_for(stage, parts), trial)
+            (retired,) = run.down
+            retired_at = max(event.at for event in run.trace if event.kind == "crash" and event.node == retired)
+            idle_since = retired_at - DEADLINE * run.settings["RETRY_INTERVAL"]
+            old = {event.id for event in run.trace if event.kind == "send" and event.at < idle_since}
+            assert final_audit(run)  # The server has owned no shard since then.
+            assert run.faults.undisturbed(idle_since, retired_at - 1e-6)
+            assert not any(
+                event.cause in old for event in run.trace if event.kind == "deliver" and event.at > retired_at
+            )

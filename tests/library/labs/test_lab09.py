@@ -1,7 +1,5 @@
 """The checks of lab 9 on handwritten runs, its view service, and its pictures."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

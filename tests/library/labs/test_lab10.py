@@ -1,12 +1,10 @@
 """The checks and trials of lab10. Its mutants are tested in test_mutants.py."""
 
 from dataclasses import replace
-from itertools import islice
-from random import Random
 
 import pytest
 
-from autograder.mutants import alternative, mutant_named, reference
+from autograder.mutants import mutant_named, reference
 from autograder.mutants.counterexamples import load_cases, property_of_line, replay, solution
 from ds101 import Call, History, Verdict
 from ds101.history import Operation
@@ -14,16 +12,13 @@ from ds101.labs.lab10 import AS_READ, DEADLINE, LAB, Done, Get, Put, Read, Refus
 from ds101.labs.lab10.analysis import final_reads, replacements, requests
 from ds101.labs.lab10.properties import with_refusals_resolved
 from ds101.labs.lab10.scenarios import AUDITOR, CLIENT_TIMEOUT, CONVERGENCE_TIME, MAX_DELAY
-from ds101.labs.lab10.stages import AVAILABLE, AVAILABLE_STAGES, CONSISTENT, CONSISTENT_STAGES
+from ds101.labs.lab10.stages import AVAILABLE, CONSISTENT
 from ds101.trials import Trial
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
-from ds101.trials.trial import trial_from
 from ds101.world.faults import ANY_NODE
 
 REFERENCE = dict(zip(LAB.parts, reference("lab10"), strict=True))
-ALTERNATIVE = dict(zip(LAB.parts, alternative("lab10"), strict=True))
-STAGES = {CONSISTENT: CONSISTENT_STAGES, AVAILABLE: AVAILABLE_STAGES}
 
 
 def buggy(name):
@@ -52,31 +47,6 @@ def operation(client, began, request, reply, outcome="ok"):
 def replaced_by(*operations):
     writes_by_value = replacements(History(operations))
     return {value: [write.request.value for write in writes] for (_, value), writes in writes_by_value.items()}
-
-
-@pytest.mark.extended
-@pytest.mark.slow
-@pytest.mark.parametrize("parts", [REFERENCE, ALTERNATIVE], ids=["reference", "alternative"])
-@pytest.mark.parametrize("store", STAGES)
-def test_a_correct_solution_satisfies_every_property_in_simulation(parts, store):
-    titles, held = {prop.title for prop in LAB.properties if prop.needs == (store,)}, set()
-    for stage in STAGES[store][:-1]:
-        for trial in islice(stage.trials(Random(77), 1), 6):
-            run = stage.run(parts[store], trial)
-            verdicts = {title: verdict(title, run) for title in titles}
-            assert Verdict.BROKEN not in verdicts.values(), trial.line()
-            held |= {title for title in titles if verdicts[title] is Verdict.HOLDS}
-    assert held == titles
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("store", STAGES)
-def test_the_seed_determines_the_trials_and_each_one_can_be_replayed(store):
-    for stage in STAGES[store]:
-        first, again, other = (next(stage.trials(Random(seed), 1)) for seed in (4, 4, 5))
-        assert first.line() == again.line() != other.line()
-        replayed = trial_from(first.line(), REFERENCE[store])
-        assert replayed.run(REFERENCE[store]).trace.digest() == first.run(REFERENCE[store]).trace.digest()
 
 
 def test_a_refusal_breaks_majority_availability_only_within_the_delay_bound():

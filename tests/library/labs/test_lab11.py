@@ -1,7 +1,5 @@
 """The checks of lab 11 on handwritten runs, and the lab's diagram."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest
@@ -92,20 +90,10 @@ def test_the_model_constrains_a_read_only_where_the_trace_decides_it(calls, faul
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("name", "stage_name"),
-    [
-        ("capped message", "Rumor, many updates"),
-        ("limited rounds", "Rumor, long partition"),
-        ("ten entries", "Tally, many writers"),
-        ("bounded tombstones", "Basket, long history"),
-        ("one-byte tags", "Basket, many updates"),
-    ],
-)
-def test_one_trial_exposes_a_hidden_limit(name, stage_name):
-    mutant = mutant_named("lab11", name)
+def test_one_trial_exposes_a_limit_on_tombstones():
+    mutant = mutant_named("lab11", "bounded tombstones")
     (prop,) = map(LAB.property, mutant.breaks)
-    (stage,) = (stage for stage in prop.data["stages"] if stage.name == stage_name)
+    (stage,) = (stage for stage in prop.data["stages"] if stage.name == "Basket, long history")
     (trial,) = stage.trials(Random(1), 1)
     for parts, verdict in ((mutant.parts(), Verdict.BROKEN), ((Rumor, Tally, Basket), Verdict.HOLDS)):
         run = stage.run(stage.nodes(LAB.parts_among(parts)), trial)

@@ -1,6 +1,4 @@
-"""Lab 12: correct solutions in each runtime, and the checks on handwritten runs."""
-
-from __future__ import annotations
+"""Lab 12: correct solutions, and the checks on handwritten runs."""
 
 import sys
 from collections.abc import Callable
@@ -9,6 +7,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from stage_runs import violations_in
 
 from autograder.mutants import correct_solutions, mutant_named, parts_of, reference
 from ds101 import Simulation
@@ -32,7 +31,7 @@ from ds101.labs.lab12.properties import (
 )
 from ds101.labs.lab12.stages import CONTESTED, ONE_NODE, RECOVERY
 from ds101.labs.specification import Property
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.type_discovery import discover_types
 from ds101.simulation.crash_probe import CrashSite
@@ -64,7 +63,7 @@ def lead(builder: TraceBuilder, leader: str, term: int, since: float, until: flo
             builder.message(other, leader, HeartbeatReply(term), at + builder.delay, cause=arrival)
 
 
-# Correct solutions in each runtime
+# Correct solutions
 
 
 @pytest.mark.extended
@@ -89,16 +88,7 @@ def test_correct_solutions_pass_generated_trials(name: str, count: Callable[[int
         for trial in islice(stage.trials(Random(name), 100), trials):
             run = stage.run(nodes_for(stage, parts), trial)
             assert run.error is None
-            for prop in (prop for prop in LAB.properties if stage in prop.data["stages"]):
-                assert prop.check(run).verdict is not BROKEN, (prop.title, prop.check(run).headline, trial.line())
-
-
-@pytest.mark.extended
-@pytest.mark.cluster
-@pytest.mark.timeout(300)
-def test_the_reference_solution_breaks_nothing_on_five_real_processes() -> None:
-    report = judge("lab12", *reference("lab12"), worlds=frozenset({"processes"}))
-    assert not report.broken, report.text()
+            assert violations_in("lab12", stage, run) == {}, trial.line()
 
 
 @pytest.mark.extended
@@ -305,7 +295,8 @@ def test_one_leader_that_reaches_every_node_after_the_deadline_is_stable() -> No
     builder = TraceBuilder(delay=0.001)
     lead(builder, "n1", 3, 0.2, RECOVERY_SECONDS)
     assert leader_stability.check(run_of(builder)).verdict is message_complexity.check(run_of(builder)).verdict is HOLDS
-    builder.message("n3", "n1", request(2), DEADLINE + 0.1)
+    for peer in ("n1", "n2"):
+        builder.message("n3", peer, request(2), DEADLINE + 0.1)
     assert leader_stability.check(run_of(builder)).verdict is HOLDS
     assert (
         message_complexity.check(run_of(builder)).headline

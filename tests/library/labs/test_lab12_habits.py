@@ -1,8 +1,7 @@
 """Lab 12: habits that harm no election cost at most the point for term monotonicity."""
 
-from __future__ import annotations
-
 import pytest
+from short_checks import limit_trials
 
 from autograder.mutants import listed
 from autograder.mutants.lab12 import ADOPT, COUNTING, MONOTONICITY, REQUEST, SEE_REPLY, SEE_VOTE, TIMEOUT
@@ -11,6 +10,12 @@ from ds101.labs.lab12 import LAB
 from ds101.labs.ladders.climb import climb
 
 IS_CURRENT = 'self.role == "candidate" and vote.term == self.term'
+
+
+@pytest.fixture
+def short_search(monkeypatch, count):
+    """Run only the first trials of each stage in CI. A habit shows in every election."""
+    limit_trials(monkeypatch, count(12, None))
 
 
 def waits_if(condition: str) -> dict[str, str]:
@@ -47,7 +52,8 @@ HABITS: dict[str, tuple[dict[str, str], set[str]]] = {
 }
 
 
-@pytest.mark.in_ci("waits for each voter", "waits for stale votes too", "stores a term only with a vote")
+@pytest.mark.usefixtures("short_search")
+@pytest.mark.in_ci("waits for stale votes too", "stores a term only with a vote")
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize("habit", HABITS)
@@ -65,6 +71,7 @@ def test_a_harmless_habit_passes_every_step(habit: str) -> None:
         assert climb(LAB, ladder, parts).is_complete, ladder.part
 
 
+@pytest.mark.usefixtures("short_search")
 @pytest.mark.extended
 @pytest.mark.slow
 def test_the_leader_of_lab13_may_wait_for_each_voter_and_forget_the_term_of_a_refusal() -> None:

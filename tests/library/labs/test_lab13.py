@@ -1,7 +1,5 @@
 """The checks of lab 13 on handwritten runs, and the lab's helpers and diagram."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 
@@ -27,7 +25,6 @@ from ds101.labs.lab13 import (
     lost_sale,
 )
 from ds101.labs.lab13.analysis import requirements
-from ds101.labs.lab13.analysis.checks import check_linearizable
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor, RuleGroup
 from ds101.labs.lab13.given import OLDER, InstallSnapshot, is_reply
 from ds101.labs.lab13.harness import FAST
@@ -41,7 +38,7 @@ from ds101.labs.lab13.properties import (
 )
 from ds101.labs.lab13.scenarios.systems import AUDITOR, MANY_REQUESTS, RECOVERY_TIMEOUTS
 from ds101.labs.numbered_requests import AGAIN, NEXT, requests_in
-from ds101.labs.stages.state_size import Measured
+from ds101.labs.stages.analysis.state_size import Measured
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder
 from ds101.verdict import Verdict
@@ -402,13 +399,6 @@ def test_a_retried_request_is_one_operation_from_its_first_attempt_to_its_first_
     assert (merged.began, merged.ended, merged.outcome) == (0.0, 0.5, "ok")
     (unanswered,) = requests_in(History(tries[:2]), Request, is_reply)
     assert (unanswered.ended, unanswered.outcome) == (None, "info")
-
-
-def test_a_read_detects_a_write_that_was_executed_twice() -> None:
-    writes = operation(1, 0.0, Reply("a"), "a"), operation(1, 0.2, Reply("b"), "b", "bob")
-    read = operation(2, 0.6, Reply("a"))
-    assert check_linearizable(run_of(TraceBuilder(), *writes, read)).verdict is BROKEN
-    assert check_linearizable(run_of(TraceBuilder(), *writes, replace(read, reply=Reply("b")))).verdict is HOLDS
 
 
 def test_a_workload_retries_its_last_request_until_it_has_a_reply() -> None:

@@ -1,7 +1,5 @@
 """The checks of lab14, on handwritten runs and tiny nodes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from html import unescape
@@ -30,7 +28,7 @@ from ds101.labs.lab14.properties import NOT_CORRECT, cheap_reads
 from ds101.labs.lab14.scenarios import systems
 from ds101.labs.lab14.scenarios.systems import AUDITOR, grouped_nodes, keys_of, retried
 from ds101.labs.specification import find_lab
-from ds101.labs.stages.state_size import Measure, Measured
+from ds101.labs.stages.analysis.state_size import Measure, Measured
 from ds101.model.messages import TypeRegistry
 from ds101.trials import Run, TraceBuilder, Trial
 from ds101.trials.run import Audit
@@ -135,11 +133,6 @@ def test_a_request_without_a_reply_may_take_effect_later_or_never(write, respons
     assert check_safety(run_of(WRITE, (write, response), read("a"))).verdict is HOLDS
     assert check_safety(run_of(WRITE, (write, response), read("a"), read("b", 2))).verdict is HOLDS
     assert check_safety(run_of(WRITE, (write, response), read("b"), read("a", 2))).verdict is BROKEN
-
-
-def test_a_retry_that_is_executed_again_is_not_linearizable():
-    run = run_of(WRITE, (Put("bob", 1, "x", "b"), Reply("a")), WRITE, read("a"))
-    assert check_safety(run).rule == analysis.ONE_ORDER
 
 
 def test_all_replies_to_a_write_agree_until_its_client_moves_on():

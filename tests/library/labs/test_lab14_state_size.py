@@ -1,7 +1,6 @@
 """Lab 14: the step for bounded state tells a state that rises and falls from one that keeps growing."""
 
-from __future__ import annotations
-
+import pytest
 from lab_steps import step_named
 
 from autograder.mutants import reference
@@ -9,6 +8,7 @@ from ds101 import on
 from ds101.labs.lab14 import Request
 from ds101.verdict import Verdict
 
+pytestmark = pytest.mark.slow
 Store, *_ = reference("lab14")
 
 

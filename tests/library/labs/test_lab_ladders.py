@@ -6,10 +6,10 @@ from itertools import pairwise
 import pytest
 from lab_notebooks import WITH_TASKS, released, solution, tasks_of
 from paths import SAMPLES
+from solution_files import parts_in
 
 from autograder.mutants import REFERENCE, correct_solutions, designs, parts_of, reference
 from ds101 import Node, on
-from ds101.checking.loading.submission import parts_in
 from ds101.labs import lab02, lab04, lab13
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
@@ -45,7 +45,7 @@ def test_every_task_opens_briefly_and_lists_the_steps_of_its_ladder(name):
         assert len(opening.split()) <= MAX_OPENING_WORDS
 
 
-@pytest.mark.in_make_test("lab02", "lab05", "lab06", "lab09")
+@pytest.mark.in_make_test("lab06")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LABS)
 def test_the_reference_solution_passes_every_step(name):

@@ -1,7 +1,5 @@
 """The aims of lab06, lab08 and lab09 hold in most trials, and in none from which their cause has been removed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

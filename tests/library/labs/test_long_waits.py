@@ -1,18 +1,21 @@
-"""A check waits in full for only one stall, and reports the beginning of that wait, even at a limit on traffic."""
+"""A check waits in full for only a few stalls, and reports the beginning of that wait, even at a limit on traffic."""
 
 from dataclasses import replace
 
 import pytest
+from short_checks import final_result
 
 from ds101 import Message, Node, Timer, on
-from ds101.checks.result import holds
+from ds101.checks.result import broken, holds
 from ds101.labs.specification import Effort, Property
-from ds101.labs.stages import SimulationStage, long_waits, simulation
+from ds101.labs.stages import SimulationStage, simulation
 from ds101.labs.stages.crash_results import TRAFFIC_RULES
 from ds101.labs.stages.evaluator import StageEvaluator
+from ds101.labs.stages.explanations import long_waits
+from ds101.labs.stages.student_nodes import configured, with_settings
 from ds101.trials import Trial
 from ds101.trials.adversary.availability import available
-from ds101.trials.script import Insist, Script, Send
+from ds101.trials.scripts.script import Insist, Script, Send
 from ds101.verdict import Verdict
 
 
@@ -77,22 +80,13 @@ def small_limits(monkeypatch):
     monkeypatch.setattr(long_waits, "WATCHED_STEPS", 300)
 
 
-def judged(evaluator, prop):
-    steps = evaluator.judge(prop)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as finished:
-            return finished.value
-
-
 def evaluator_of(node):
     return StageEvaluator({"Node": node}, [SAFETY, LIVENESS], Effort())
 
 
 def test_the_state_changes_are_recorded_only_until_the_wait_has_repeated_itself():
     evaluator = evaluator_of(Retries)
-    explained = evaluator.explain(LIVENESS, judged(evaluator, LIVENESS))
+    explained = evaluator.explain(LIVENESS, final_result(evaluator.judge(LIVENESS)))
     for result in (explained, evaluator.replay(LIVENESS, explained.replay)):
         assert "still waiting for a reply to Read() after 6" in result.headline
         changes = [event.at for event in result.trace.whole if event.kind == "change"]
@@ -101,9 +95,9 @@ def test_the_state_changes_are_recorded_only_until_the_wait_has_repeated_itself(
 
 def test_a_stall_that_reaches_the_limit_on_traffic_is_reported_as_a_stall_and_still_fails_every_property():
     evaluator = evaluator_of(RetriesOften)
-    assert judged(evaluator, SAFETY).rule in TRAFFIC_RULES
+    assert final_result(evaluator.judge(SAFETY)).rule in TRAFFIC_RULES
     assert evaluator.earliest(SAFETY) is LIVENESS
-    explained = evaluator.explain(LIVENESS, judged(evaluator, LIVENESS))
+    explained = evaluator.explain(LIVENESS, final_result(evaluator.judge(LIVENESS)))
     for result in (explained, evaluator.replay(LIVENESS, explained.replay)):
         assert result.verdict is Verdict.BROKEN
         assert result.rule not in TRAFFIC_RULES
@@ -113,18 +107,26 @@ def test_a_stall_that_reaches_the_limit_on_traffic_is_reported_as_a_stall_and_st
 
 def test_a_wait_that_ended_with_a_reply_is_not_blamed_for_the_traffic():
     evaluator = evaluator_of(RepliesLate)
-    assert judged(evaluator, SAFETY).rule in TRAFFIC_RULES
+    assert final_result(evaluator.judge(SAFETY)).rule in TRAFFIC_RULES
     assert evaluator.earliest(SAFETY) is SAFETY
 
 
-class RepliesSlowly(Retries):
+class Chosen(Retries):
+    """It replies to the trial's reads after the number of seconds that the trial sets, or never."""
+
+    DELAY = None
+
     def ignore(self, message, sender):
-        if isinstance(message, Read) and self.now() > 10:
+        if isinstance(message, Read) and self.DELAY is not None and self.now() > self.DELAY:
             self.send(sender, Reply())
 
 
-def waits_of(node, first_stages_of_safety, order):
-    """Return the deadlines of the two trials of a stage that follows `STAGE`, and the verdicts."""
+def never_replies_late(run):
+    return broken("A late reply is wrong.") if any(sent.event.at > 5 for sent in run.sent(Reply)) else holds()
+
+
+def waits_of(delays, order=1, check=lambda _: holds(), **options):
+    """Return the deadlines of a stage whose trials have these delays, and the verdicts on safety and liveness."""
     deadlines = []
 
     def direct(player):
@@ -133,27 +135,40 @@ def waits_of(node, first_stages_of_safety, order):
         deadlines.append(player.performed[-1].seconds)
 
     def trials(*_):
-        return (replace(TRIAL, script=Script(("Reply",), 0.1, director=direct)) for _ in range(2))
+        for delay in delays:
+            yield replace(TRIAL, script=Script(("Reply",), 0.1, director=direct), settings=(("DELAY", delay),))
 
-    later = replace(STAGE, name="later", trials=trials)
-    safety = replace(SAFETY, data={"stages": [*first_stages_of_safety, later]})
-    liveness = replace(LIVENESS, data={"stages": [STAGE, later], "liveness": True})
-    evaluator = StageEvaluator({"Node": node}, [safety, liveness], Effort())
-    verdicts = {prop.title: judged(evaluator, prop).verdict for prop in (safety, liveness)[::order]}
-    return deadlines, verdicts
+    nodes = configured(lambda parts, settings: with_settings(parts["Node"], **settings))
+    stage = replace(STAGE, nodes=nodes, trials=trials, **options)
+    safety = replace(SAFETY, check=check, data={"stages": [stage]})
+    liveness = replace(LIVENESS, data={"stages": [stage], "liveness": True})
+    evaluator = StageEvaluator({"Node": Chosen}, [safety, liveness], Effort())
+    verdicts = {prop.title: final_result(evaluator.judge(prop)).verdict for prop in (safety, liveness)[::order]}
+    return deadlines, verdicts["safety"], verdicts["liveness"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", [1, -1])
 @pytest.mark.parametrize(
-    ("node", "first_stages_of_safety", "deadlines", "liveness"),
+    ("delays", "deadlines", "liveness"),
     [
-        (Retries, [STAGE], [3.75, 3.75], Verdict.BROKEN),
-        (Retries, [], [60, 3.75], Verdict.BROKEN),
-        (RepliesSlowly, [STAGE], [60, 60], Verdict.HOLDS),
+        ([None] * 5, [60, 60, 3.75, 60, 3.75], Verdict.BROKEN),
+        ([None, None, 0, None], [60, 60, 3.75, 3.75], Verdict.BROKEN),
+        ([None, None, 10, 10, 10], [60, 60, 3.75, 60, 60], Verdict.BROKEN),
+        ([10] * 3, [60] * 3, Verdict.HOLDS),
     ],
 )
-def test_only_a_full_wait_in_vain_shortens_later_waits_in_any_order_of_properties(
-    node, first_stages_of_safety, deadlines, liveness, order
+def test_waits_are_shortened_only_while_full_ones_are_in_vain_in_any_order_of_properties(
+    delays, deadlines, liveness, order
 ):
-    verdicts = {"safety": Verdict.HOLDS, "liveness": liveness}
-    assert waits_of(node, first_stages_of_safety, order) == (deadlines, verdicts)
+    assert waits_of(delays, order) == (deadlines, Verdict.HOLDS, liveness)
+
+
+def test_a_stall_does_not_hide_the_wrong_replies_of_a_slow_solution():
+    assert waits_of([None, None, None, 10], check=never_replies_late)[1] is Verdict.BROKEN
+
+
+def test_a_stall_that_gets_its_trial_abandoned_is_no_pass(monkeypatch):
+    monkeypatch.setattr(Chosen, "PERIOD", RetriesOften.PERIOD)
+    verdicts = waits_of([0, None, 0], abandons_scripts=True, limits_traffic=False)[1:]
+    assert verdicts == (Verdict.HOLDS, Verdict.INCONCLUSIVE)

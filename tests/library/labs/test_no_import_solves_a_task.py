@@ -7,6 +7,7 @@ import importlib
 import inspect
 import pkgutil
 import re
+from annotationlib import Format
 from collections.abc import Iterator
 from functools import cache
 from typing import Any
@@ -59,7 +60,7 @@ def is_general_helper(definition: Any) -> bool:
 
 
 def signature_of(function: Any) -> str:
-    signature = inspect.signature(function)
+    signature = inspect.signature(function, annotation_format=Format.STRING)
     required = [parameter for parameter in signature.parameters.values() if parameter.default is parameter.empty]
     return f"{', '.join(str(parameter.annotation) for parameter in required)} -> {signature.return_annotation}"
 

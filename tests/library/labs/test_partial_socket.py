@@ -69,7 +69,9 @@ def test_sendall_gives_up_on_a_peer_that_does_not_read_and_releases_the_buffer(p
 
 def test_exchange_gets_a_socket_that_sends_partially():
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        sent = exchange_all(lambda connection, *_: connection.send(DATA), listener.getsockname(), ["hi"], 1, 0, ())
+        sent = exchange_all(
+            lambda connection, *_: connection.send(DATA), listener.getsockname(), ["hi"], 1, 0, None, ()
+        )
     assert 0 < sent[0] <= MAX_SEND
 
 

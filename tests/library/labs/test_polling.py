@@ -7,6 +7,7 @@ from random import Random
 import pytest
 from few_trials import call_with_few_trials
 from pollers import every, with_timer
+from stage_runs import violations_in
 
 from ds101 import Message, Node, Simulation, Timer, on
 from ds101.checking.api import show_report
@@ -14,10 +15,10 @@ from ds101.errors import MessageStorm
 from ds101.labs import judge
 from ds101.labs.polling import TimerUsage, measuring_timers
 from ds101.labs.specification import Effort, find_lab
-from ds101.labs.stages import SimulationStage, event_limits, simulation
+from ds101.labs.stages import SimulationStage, simulation
 from ds101.labs.stages.crash_results import NO_FLOOD, explain_crash
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.trial_runner import check_run
+from ds101.labs.stages.harness.harness_nodes import nodes_for
+from ds101.labs.stages.limits import event_limits
 from ds101.trials import Trial
 from ds101.verdict import Verdict
 
@@ -124,11 +125,11 @@ def test_the_limit_of_an_ordinary_simulation_counts_every_event():
         Simulation(Steady, n=3, most_events=LIMIT).wait(30)
 
 
-def test_a_trial_that_may_be_abandoned_counts_every_event(low_limit, monkeypatch):
+def test_polling_does_not_get_a_trial_abandoned(low_limit, monkeypatch):
     monkeypatch.setattr(SimulationStage, "may_abandon", lambda *_: True)
     run = STAGE.run(Steady, TRIAL)
-    assert isinstance(run.error, MessageStorm)
-    assert LIMIT < len(run.trace) <= LIMIT + 2
+    assert run.error is None
+    assert len(run.trace) > 4 * LIMIT
 
 
 def simulated_stages(lab, part):
@@ -148,9 +149,7 @@ def test_a_solution_that_polls_passes_the_longest_trial(monkeypatch, lab, part, 
     stage, trial = max(trials, key=lambda pair: (pair[1].n or 1) * pair[1].seconds)
     run = stage.run(nodes_for(stage, {part: with_timer(lab, part, every(period))}), trial)
     assert len(run.trace) > simulation.MAX_EVENTS
-    for prop in find_lab(lab).properties:
-        if stage in prop.stages:
-            assert check_run(prop, run).verdict is not Verdict.BROKEN
+    assert violations_in(lab, stage, run) == {}
 
 
 def test_a_steady_timer_that_reaches_the_total_limit_is_inconclusive(low_limit, monkeypatch):
@@ -203,7 +202,7 @@ def test_a_timer_that_sends_in_a_later_run_is_no_longer_called_harmless(monkeypa
 def test_a_run_that_is_too_long_to_shrink_still_has_its_leads(monkeypatch):
     # The library's limit, which applies to shrinking, counts every event.
     monkeypatch.setattr("ds101.trials.trial.MAX_EVENTS", 20)
-    monkeypatch.setattr("ds101.labs.stages.explain_failure.MAX_EVENTS_TO_SHRINK", 10)
+    monkeypatch.setattr("ds101.labs.stages.explanations.explain_failure.MAX_EVENTS_TO_SHRINK", 10)
     monkeypatch.setattr("ds101.debugger.analysis.SECONDS", 60)
     monkeypatch.setattr("ds101.labs.stages.investigation.similar_runs", lambda *_: iter(()))
     monkeypatch.setattr("ds101.labs.stages.investigation.other_runs", lambda *_: iter(()))

@@ -1,23 +1,22 @@
 """Labs 12 and 13 accept a standard extension of Raft or name the rule against it, and no extension hides a bug."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
-from itertools import islice
 from random import Random
 from typing import Any
 
 import pytest
+from lab_steps import parts_with
+from stage_runs import results_in, runs_of, violations_in
 
-from autograder.mutants import Mutant, mutant_named
+from autograder.mutants import mutant_named
 from autograder.mutants.lab12 import extensions as lab12
 from autograder.mutants.lab12.extensions import after_task
 from autograder.mutants.lab13 import extensions as lab13
 from ds101 import Call, Simulation
 from ds101.checks.result import CheckResult
 from ds101.labs import judge
-from ds101.labs.lab12.properties import PRE_VOTE, STICKINESS
+from ds101.labs.lab12.properties import STICKINESS
 from ds101.labs.lab13 import LAB, Reply, Request, ask
 from ds101.labs.lab13.analysis import requirements
 from ds101.labs.lab13.analysis.checks import check_replication
@@ -34,17 +33,13 @@ from ds101.labs.lab13.stages import (
     VOTER,
 )
 from ds101.labs.specification import find_lab
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trials.trial import NO_FAULTS, Trial
 from ds101.verdict import Verdict
 
 Edits = dict[str, str]
 STICKY = ["PRE_VOTE_WITH_CLOCK", "PRE_VOTE_AND_CHECK_QUORUM", "CHECK_QUORUM_WITH_CLOCK"]
-
-
-def parts_with(lab: str, edits: Edits) -> dict[str, Any]:
-    return {part.__name__: part for part in Mutant(lab, "extended", "", edits, frozenset()).parts()}
 
 
 def bug(lab: str, name: str) -> Edits:
@@ -63,8 +58,8 @@ def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
     parts = parts_with(lab, edits)
     stages = [stage for stage in prop.data["stages"] if stage.kind == "simulation"]
     for stage in sorted(stages, key=lambda stage: stage not in (VOTER, LEADER)):  # These find the bugs soonest.
-        for trial in stage.trials(Random(1), 1):
-            result = check_run(prop, stage.run(nodes_for(stage, parts), trial))
+        for run in runs_of(stage, parts):
+            result = check_run(prop, run)
             if result.verdict is Verdict.BROKEN:
                 return result
     return None
@@ -81,14 +76,11 @@ def first_failure(lab: str, edits: Edits, name: str) -> CheckResult | None:
 def test_lab13_accepts_an_extension_among_test_peers(name: str, count: Callable[[int, int], int]) -> None:
     parts = parts_with("lab13", getattr(lab13, name))
     for stage, trials in ((VOTER, count(5, 200)), (LEADER, count(8, 500)), (STORE_TAKEOVER, count(5, 200))):
-        properties, held = [prop for prop in LAB.properties if stage in prop.data["stages"]], set()
-        for trial in islice(stage.trials(Random(1), 20), trials):
-            run = stage.run(nodes_for(stage, parts), trial)
-            for prop in properties:
-                result = check_run(prop, run)
-                assert result.verdict is not Verdict.BROKEN, (prop.title, result.headline, trial.line())
-                held |= {prop.display_name} if result.verdict is Verdict.HOLDS else set()
-        assert held >= {prop.display_name for prop in properties} - {"majority availability"}
+        results = [results_in("lab13", stage, run) for run in runs_of(stage, parts, trials, size=20)]
+        for title in results[0]:
+            verdicts = {by_title[title].verdict: by_title[title].headline for by_title in results}
+            assert Verdict.BROKEN not in verdicts, title
+            assert Verdict.HOLDS in verdicts or LAB.property(title).display_name == "majority availability"
 
 
 @pytest.mark.parametrize(("heartbeats", "verdict"), [(35, Verdict.INCONCLUSIVE), (60, Verdict.HOLDS)])
@@ -118,8 +110,7 @@ def test_a_node_whose_timer_is_expired_takes_over_despite_leader_stickiness(name
 
 @pytest.mark.slow
 def test_a_node_that_assumes_a_leader_when_it_starts_can_be_measured() -> None:
-    trial = next(GROWTH.trials(Random(1), 1))
-    run = GROWTH.run(nodes_for(GROWTH, parts_with("lab13", lab13.PRE_VOTE_WITH_CLOCK)), trial)
+    run = next(runs_of(GROWTH, parts_with("lab13", lab13.PRE_VOTE_WITH_CLOCK)))
     assert all(isinstance(op.reply, Reply) for op in run.history if isinstance(op.request, Request))
 
 
@@ -152,12 +143,10 @@ class Leader(Leader):
 @pytest.mark.parametrize("stage", [LEADER, STORE_TAKEOVER], ids=["rivals", "supporters"])
 def test_the_test_peers_survive_misdirected_messages_with_odd_values(stage: Any) -> None:
     parts = parts_with("lab13", after_task("leader", MISDIRECTED))
-    for trial in islice(stage.trials(Random(1), 1), 4):
-        run = stage.run(nodes_for(stage, parts), trial)
+    for run in runs_of(stage, parts, 4):
         assert run.error is None
         assert any(run.sent("InstallSnapshot"))
-        for prop in (prop for prop in LAB.properties if stage in prop.data["stages"]):
-            check_run(prop, run)
+        results_in("lab13", stage, run)
 
 
 # Bugs behind an extension
@@ -195,56 +184,15 @@ def test_an_extension_does_not_hide_a_bug(lab: str, edits: Edits, name: str) -> 
 # Failures that name a rule
 
 LEADS_AFTER_PRE_VOTE = "self.keep_vote(self.term + 1, self.id); self.lead()"
-LEASE_READS = """
-class Store(Store):
-    def add(self, request, client):
-        if self.role == "leader" and request.value is None and self.entries.term_at(self.committed) == self.term:
-            self.send(client, Reply(self.values.get(request.key)))
-        else:
-            super().add(request, client)
-"""
-HANDS_OVER = """
-class TimeoutNow(Message):
-    pass
-
-class {part}({part}):
-    def hear(self, reply, follower):
-        super().hear(reply, follower)
-        if self.role == "leader":
-            self.role = "follower"
-            self.await_leader()
-            self.send(follower, TimeoutNow())
-
-    @on(TimeoutNow)
-    def take_the_lead(self, message, leader):
-        self.stand_for_election(None)
-"""
-FORWARDS = """
-class Leader(Leader):
-    def add(self, request, client):
-        if self.role == "leader":
-            super().add(request, client)
-        else:
-            self.broadcast(request)
-"""
 
 
-# Each rule occurs once. test_ruled_out.py has the pre-vote of lab12 and reads that bypass the log.
-@pytest.mark.in_ci(
-    "term monotonicity", "leadership transfer", "forwarding", "Only a Vote counts", "must lead to an election"
-)
+# test_ruled_out.py has the techniques that are a solution's only violation.
 @pytest.mark.extended
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("lab", "edits", "name", "rule"),
     [
-        ("lab12", lab12.PRE_VOTE, "vote counting", PRE_VOTE.statement),
-        ("lab12", lab12.LEADER_STICKINESS, "leader stability", STICKINESS.statement),
         ("lab12", lab12.LEADER_STICKINESS, "term monotonicity", STICKINESS.statement),
-        ("lab12", after_task("raft", HANDS_OVER.format(part="Raft")), "leader stability", "leadership transfer"),
-        ("lab13", after_task("leader", HANDS_OVER.format(part="Leader")), "log replication", "leadership transfer"),
-        ("lab13", after_task("store", LEASE_READS), "linearizability", requirements.READS_THROUGH_LOG.statement),
-        ("lab13", after_task("leader", FORWARDS), "commit rule", "rules out forwarding"),
         (
             "lab13",
             changed(lab13.PRE_VOTE_WITH_CLOCK, "super().stand_for_election(None)", LEADS_AFTER_PRE_VOTE),
@@ -275,11 +223,8 @@ def test_a_failure_names_the_rule_that_a_technique_breaks(lab: str, edits: Edits
 def test_an_extension_is_elected_again_and_provides_a_snapshot(name: str, count: Callable[[int, int], int]) -> None:
     parts = parts_with("lab13", getattr(lab13, name))
     for stage in (REELECTED_LEADER, DIVERGENT_FOLLOWER):
-        for trial in islice(stage.trials(Random(1), 10), count(2, 100)):
-            run = stage.run(nodes_for(stage, parts), trial)
-            for prop in (prop for prop in LAB.properties if stage in prop.data["stages"]):
-                result = check_run(prop, run)
-                assert result.verdict is not Verdict.BROKEN, (prop.title, result.headline, trial.line())
+        for run in runs_of(stage, parts, count(2, 100), size=10):
+            assert violations_in("lab13", stage, run) == {}
             if stage is REELECTED_LEADER:
                 assert len(run.analysis(Monitor).leaderships) > 1
             else:
@@ -297,11 +242,8 @@ def test_an_extension_is_elected_again_and_provides_a_snapshot(name: str, count:
     ids=["reelection", "snapshot reply", "lost snapshot"],
 )
 def test_an_overestimated_match_is_reported(stage: Any, name: str, rule: Any) -> None:
-    nodes = nodes_for(stage, parts_with("lab13", bug("lab13", name)))
-    properties = [prop for prop in LAB.properties if stage in prop.data["stages"]]
-    runs = (stage.run(nodes, trial) for trial in stage.trials(Random(1), 1))
-    results = (check_run(prop, run) for run in runs for prop in properties)
-    failure = next(result for result in results if result.verdict is Verdict.BROKEN)
+    runs = runs_of(stage, parts_with("lab13", bug("lab13", name)))
+    failure = next(result for run in runs for result in violations_in("lab13", stage, run).values())
     assert failure.rule.statement == rule.statement
 
 

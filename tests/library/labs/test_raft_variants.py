@@ -1,20 +1,16 @@
 """The Raft labs accept harmless variants of the protocol, and their steps show the rejections behind a failure."""
 
-from __future__ import annotations
-
-from itertools import islice
-from random import Random
 from typing import Any
 
 import pytest
+from lab_steps import parts_with
+from stage_runs import results_in, runs_of
 
-from autograder.mutants import Mutant, correct_solutions, lab13, parts_of
+from autograder.mutants import correct_solutions, lab13, parts_of
 from ds101 import Timer, on
 from ds101.labs.lab13 import ElectionTimeout, stages
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
-from ds101.labs.stages.harness_nodes import nodes_for
-from ds101.labs.stages.trial_runner import check_run
 from ds101.verdict import Verdict
 
 Edits = dict[str, str]
@@ -28,15 +24,9 @@ def last_term(expression: str) -> Edits:
     return {"last_index, self.entries.last_term))": f"last_index, self.entries.last_term or {expression}))"}
 
 
-def parts_with(lab: str, edits: Edits) -> Any:
-    return find_lab(lab).parts_among(Mutant(lab, "variant", "", edits, frozenset()).parts())
-
-
 def verdicts(edits: Edits, stage: Any) -> set[Verdict]:
-    nodes = nodes_for(stage, parts_with("lab13", edits))
-    properties = [prop for prop in find_lab("lab13").properties if stage in prop.data["stages"]]
-    runs = (stage.run(nodes, trial) for trial in islice(stage.trials(Random(1), 1), 4))
-    return {check_run(prop, run).verdict for run in runs for prop in properties}
+    runs = runs_of(stage, parts_with("lab13", edits), 4)
+    return {result.verdict for run in runs for result in results_in("lab13", stage, run).values()}
 
 
 def ladder_of(lab: str, part: str) -> Any:

@@ -7,10 +7,10 @@ import pytest
 
 from autograder.mutants.counterexamples import load_cases, property_of_line, solution
 from ds101.labs.replays.line import ReplayLine, Runtime
-from ds101.labs.solution_rules.any_design import accepting_any_design
 from ds101.labs.specification import find_lab
 from ds101.labs.stages import investigation
 from ds101.labs.stages.replay import replay_run
+from ds101.model.mode import LAB_MODE
 
 ROOT = Path(__file__).parents[3]
 LABS = [f"lab{number:02}" for number in range(2, 15)]
@@ -46,7 +46,7 @@ def shortest_cases(lab):
 def unknown_names(lab, case):
     """Return the names in a case's report that neither the notebook nor the mutant has."""
     prop, parts = property_of_line(lab, case.replay), solution(lab, case.mutant)
-    with accepting_any_design():
+    with LAB_MODE.applied():
         result = replay_run(prop, parts, case.replay)
     explained, debugger, _ = investigation.investigate(prop, parts, result)
     recording = debugger.recording

@@ -1,13 +1,12 @@
 """A report names a ruled-out technique once, as the cause, and never offers one as the excuse for a bug."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest
 from cards import terminal_text
 from lab_techniques import BLOCKED, Technique
 from resending import resending
+from short_checks import limit_trials
 
 from autograder.mutants import Mutant, mutant_named, mutants_of
 from autograder.mutants.lab12.extensions import PRE_VOTE
@@ -44,7 +43,8 @@ def report_on_task(technique: Technique):
 @pytest.mark.in_ci("hedging after a delay", "pre-vote", "read index")
 @pytest.mark.slow
 @pytest.mark.parametrize("technique", BLOCKED, ids=repr)
-def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(technique):
+def test_the_report_on_a_correct_solution_names_the_rule_once_and_no_violation(technique, monkeypatch, count):
+    limit_trials(monkeypatch, count(4, None))
     report = report_on_task(technique)
     assert report.lab.property(technique.title).title in report.broken
     assert report.ruled_out.keys() == report.broken

@@ -6,11 +6,11 @@ from ds101 import Call, Message, Node, Verdict, on
 from ds101.checks.result import holds, inconclusive
 from ds101.errors import Ds101Error
 from ds101.labs.functions.isolated_call import make_portable
-from ds101.labs.solution_rules.any_design import accepting_any_design
 from ds101.labs.specification import Effort, Property
 from ds101.labs.stages import ModelCheckStage, SimulationStage, judge_in_stages
 from ds101.labs.stages.stage_result import StageResult
 from ds101.labs.stages.stage_workers import _decode, _row
+from ds101.model.mode import LAB_MODE
 from ds101.trials import System, TrialGenerator
 from ds101.trials.fault_types import CRASH, LOSS
 
@@ -42,7 +42,7 @@ def result_of(solution, check=lambda run: holds(), **options):
 def result_in(stage, solution, check=lambda run: holds()):
     prop = Property("lab98", "served", "Clients are served.", 1, "", ("Office",), check, {"stages": (stage,)})
     steps = judge_in_stages({"Office": solution}, [prop], Effort()).judge(prop)
-    with accepting_any_design(), pytest.raises(StopIteration) as stop:  # noqa: PT012
+    with LAB_MODE.applied(), pytest.raises(StopIteration) as stop:  # noqa: PT012
         while True:
             next(steps)
     return stop.value.value

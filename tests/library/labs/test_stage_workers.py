@@ -4,15 +4,14 @@ from contextlib import closing
 
 import pytest
 
-from autograder.mutants import mutants_of, reference
+from autograder.mutants import mutant_named, reference
 from ds101.checking.api import reports
 from ds101.labs.specification import Effort, find_lab
 from ds101.labs.stages import evaluator, stage_workers
 from ds101.labs.stages.stage_workers import StageWorkers
 
 pytestmark = pytest.mark.cluster
-LAB, TASK = "lab05", "CausalBroadcast"
-QUICK_TASK = "LamportClock"
+LAB, TASK = "lab05", "LamportClock"
 IN_MEMORY = Effort(worlds=frozenset({"orders", "simulation"}))
 
 
@@ -35,8 +34,8 @@ def started(monkeypatch):
     return created
 
 
-def summary(parts, *, parallel, task=TASK):
-    *_, (report, _) = reports(LAB, *parts, only=task, effort=IN_MEMORY, parallel=parallel)
+def summary(parts, *, parallel):
+    *_, (report, _) = reports(LAB, *parts, only=TASK, effort=IN_MEMORY, parallel=parallel)
     findings = {title: (found.verdict, found.headline, found.looked) for title, found in report.findings.items()}
     return findings, report.points, report.first
 
@@ -44,7 +43,7 @@ def summary(parts, *, parallel, task=TASK):
 @pytest.mark.extended
 def test_a_correct_solution_gets_the_same_report_from_workers(started):
     parts = reference(LAB)
-    assert summary(parts, parallel=True, task=QUICK_TASK) == summary(parts, parallel=False, task=QUICK_TASK)
+    assert summary(parts, parallel=True) == summary(parts, parallel=False)
     (workers,) = started
     assert workers.results
     assert all(workers.results.values())
@@ -52,8 +51,7 @@ def test_a_correct_solution_gets_the_same_report_from_workers(started):
 
 @pytest.mark.extended
 def test_a_stage_in_which_a_worker_finds_a_bug_is_repeated_by_the_check(started):
-    lab = find_lab(LAB)
-    mutant = next(m for m in mutants_of(LAB) if {lab.last_part_of(lab.property(t)) for t in m.breaks} == {TASK})
+    mutant = mutant_named(LAB, "ignores the received timestamp")
     assert summary(mutant.parts(), parallel=True) == summary(mutant.parts(), parallel=False)
     assert None in started[0].results.values()
 
@@ -79,7 +77,7 @@ def test_the_check_runs_the_stages_of_a_worker_that_was_killed(monkeypatch):
     monkeypatch.setattr(evaluator, "WORKER_DELAY", 0)
     monkeypatch.setattr(evaluator, "StageWorkers", DoomedWorkers)
     monkeypatch.setattr(stage_workers, "worker_count", lambda: 1)
-    findings, points, _ = summary(reference(LAB), parallel=True, task=QUICK_TASK)
+    findings, points, _ = summary(reference(LAB), parallel=True)
     assert killed[0] is not None
     assert points == sum(find_lab(LAB).property(title).points for title in findings)
 

@@ -8,6 +8,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from short_checks import final_result
 
 from ds101 import Cluster, Message, Node, Timer, on
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
@@ -95,7 +96,8 @@ class Oversized(Metronome):
     @on(BeatDue)
     def beat(self, due: BeatDue) -> None:
         super().beat(due)
-        self.send("n2", News("x" * 3_000_000 * self.number))
+        for _ in range(6):
+            self.send("n2", News("x" * 500_000 * self.number))
 
     @on(News)
     def read(self, news: News, _: str) -> None:
@@ -161,15 +163,7 @@ def results_of(
 ) -> dict[str, CheckResult]:
     """Return the result of each property, by title, with its counterexample explained."""
     evaluator = judge_in_stages({"Metronome": solution}, asked, effort or Effort())
-    results = {}
-    for prop in asked:
-        steps = evaluator.judge(prop)
-        try:
-            while next(steps) is not None:
-                pass
-        except StopIteration as stop:
-            results[prop.title] = evaluator.explain(prop, stop.value)
-    return results
+    return {prop.title: evaluator.explain(prop, final_result(evaluator.judge(prop))) for prop in asked}
 
 
 def verdicts(results: dict[str, CheckResult]) -> list[Verdict]:
@@ -213,6 +207,7 @@ def test_a_replay_line_reproduces_the_run(prop: Property):
     assert replayed.replay == results.replay
 
 
+@pytest.mark.slow
 @pytest.mark.cluster
 def test_node_output_appears_only_in_the_counterexample(capfd: pytest.CaptureFixture[str]):
     class Talker(Forgetful):
@@ -282,7 +277,8 @@ def test_the_watchdog_interrupts_only_handlers():
 
 
 @pytest.mark.slow
-def test_a_message_flood_is_stopped_and_reported():
+def test_a_message_flood_is_stopped_and_reported(monkeypatch):
+    monkeypatch.setattr("ds101.labs.stages.simulation.MAX_EVENTS", 5_000)
     results = results_of(Flooding, effort=IN_MEMORY)
     assert verdicts(results)[0] is Verdict.BROKEN
     assert "messages or timers keep multiplying" in results["never twice"].headline
@@ -294,6 +290,7 @@ def test_growing_messages_are_stopped_before_they_exhaust_memory():
     results = results_of(Oversized, effort=IN_MEMORY)
     assert verdicts(results)[0] is Verdict.BROKEN
     assert "More than 20 MB had been sent" in results["never twice"].headline
+    assert "The largest field was `News.payload`." in results["never twice"].headline
     assert results["never twice"].hint == MESSAGE_SIZE_HINT
     assert results["never twice"].rule is crash_results.BOUNDED_TRAFFIC
 
@@ -418,6 +415,7 @@ def test_the_simulation_decides_a_property_if_a_random_draw_stops_the_model_chec
     assert "draws at random" in only_explored.headline
 
 
+@pytest.mark.slow
 @pytest.mark.cluster
 @pytest.mark.parametrize(("kind", "count"), [("processes", 2), ("simulation", 0)])
 def test_only_real_processes_are_counted_and_a_shared_run_counts_once(kind, count) -> None:

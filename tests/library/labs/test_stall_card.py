@@ -9,6 +9,8 @@ from ds101.reports.card.composition import card_of
 from ds101.reports.card.html_layout import card_html
 from ds101.reports.card.text_layout import card_text
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def report():

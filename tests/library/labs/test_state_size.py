@@ -3,7 +3,7 @@
 import pytest
 
 from ds101 import Message, Node, Simulation, on
-from ds101.labs.stages.state_size import Measure, growth_sentence, measurable
+from ds101.labs.stages.analysis.state_size import Measure, growth_sentence, measurable
 
 
 class Add(Message):

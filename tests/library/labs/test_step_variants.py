@@ -127,6 +127,7 @@ def result_of(lab, step, design, edits):
     return step_named(lab, step).run(find_lab(lab).parts_among(parts))
 
 
+@pytest.mark.in_ci("in a read's query", "in the write-back", "two of", "late reply", "second majority")
 @pytest.mark.parametrize("name", REPLY_MISTAKES)
 def test_a_miscounted_or_late_reply_leads_to_a_stale_read(name):
     result = result_of("lab10", "handles_extra_replies", *REPLY_MISTAKES[name])

@@ -12,7 +12,7 @@ from ds101.labs.polling import TimerUsage, measuring_timers
 from ds101.labs.specification import Effort, find_lab
 from ds101.labs.stages import evaluator, simulation
 from ds101.labs.stages.crash_results import MESSAGE_LIMIT
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.trials import Trial
 
 LIMIT = 2_000

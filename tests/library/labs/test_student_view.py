@@ -10,7 +10,7 @@ from ds101.checks.result import broken
 from ds101.debugger import record
 from ds101.labs import Lab, judge, property_of
 from ds101.labs.stages import SimulationStage, judge_in_stages
-from ds101.labs.stages.student_view import as_student_sees
+from ds101.labs.stages.harness.student_view import as_student_sees
 from ds101.model.student_state import shown_attributes
 from ds101.simulation import Simulation
 from ds101.trace import Event, Trace

@@ -16,8 +16,10 @@ from ds101.labs.specification import find_lab
 
 MODELS = tomllib.loads(Path(__file__).with_name("system_models.toml").read_text(encoding="utf-8"))
 MIN_TRIALS = 4  # A fault in fewer trials is often absent with another seed.
-
-every_task = pytest.mark.parametrize(("name", "task"), [(lab, task) for lab in MODELS for task in MODELS[lab]])
+TASKS = [
+    pytest.param(lab, task, marks=() if lab == "lab06" else pytest.mark.slow) for lab in MODELS for task in MODELS[lab]
+]
+every_task = pytest.mark.parametrize(("name", "task"), TASKS)
 
 
 @cache

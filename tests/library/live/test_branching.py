@@ -1,7 +1,5 @@
 """Actions at an earlier step of a live view, which rewind the simulation and continue from there."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The kernel's side of a live view, whose script reproduces the user's actions."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from random import Random
@@ -47,6 +45,7 @@ class Page:
             yield from (["intercept", name], ["intercept", name, random.uniform(0.0, 0.1)])
 
 
+@pytest.mark.in_ci("0", "2", "3")
 @pytest.mark.parametrize("seed", range(20))
 def test_the_script_of_the_users_clicks_reproduces_the_run(seed: int) -> None:
     random, world = Random(seed), Simulation(Bully, n=5, seed=seed, watch=WATCHED)

@@ -1,7 +1,5 @@
 """A live view in a real browser, with the test standing in for the kernel."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

@@ -52,10 +52,10 @@ def test_saving_is_the_only_shortcut_that_reaches_the_notebook(offline_page: Cal
     assert page.evaluate("lastPressed.defaultPrevented")  # The browser does not offer to save the page.
 
 
-@pytest.mark.parametrize(
-    ("seconds", "shown"), [(1e-10, "0.000"), (0.0325, "32.50"), (9.9999, "10000"), (15.03, "15030"), (3600, "3600000")]
-)
-def test_a_time_has_no_exponent(offline_page: Callable[..., Page], seconds: float, shown: str) -> None:
-    page = offline_page(NOTEBOOK + crash_after(seconds).play().html())
-    page.locator(".frame").press("End")
-    expect(page.locator(".frame")).to_contain_text(f" {shown} ms: n1 crashes")
+def test_a_time_has_no_exponent(offline_page: Callable[..., Page]) -> None:
+    times = {1e-10: "0.000", 0.0325: "32.50", 9.9999: "10000", 15.03: "15030", 3600: "3600000"}
+    page = offline_page(NOTEBOOK + "".join(crash_after(seconds).play().html() for seconds in times))
+    for index, shown in enumerate(times.values()):
+        frame = page.locator(".frame").nth(index)
+        frame.press("End")
+        expect(frame).to_contain_text(f" {shown} ms: n1 crashes")

@@ -1,7 +1,5 @@
 """A recorded run plays without a kernel or a network, and agrees with the space-time diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import nbformat

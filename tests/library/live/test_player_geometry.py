@@ -1,7 +1,5 @@
 """What the viewer paints in a real browser: text fits, and links, roles, partitions and crashes are visible."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from itertools import combinations
@@ -178,7 +176,7 @@ def test_text_fits_its_node_and_nothing_overlaps_at_any_width(
     opened: Callable[..., Page], count: Callable[[int, int], int]
 ) -> None:
     page = opened(*(scene() for scene in SCENES.values()))
-    for width in (390, 640, 780, 1366):
+    for width in (390, 780, 640, 1366)[: count(2, 4)]:
         page.set_viewport_size({"width": width, "height": 768})
         for player, scene in enumerate(SCENES):
             for time in (0.45, 1.0, 0.2, 0.7)[: count(2, 4)]:

@@ -1,10 +1,7 @@
 """The example programs for echo, unique IDs, sets and counters, and buggy variants of them, on real processes."""
 
-import shutil
-import sys
-from pathlib import Path
-
 import pytest
+from maelstrom_examples import example_command
 
 from ds101.maelstrom.runner import run_test
 from ds101.maelstrom.settings import Settings
@@ -12,7 +9,6 @@ from ds101.verdict import Verdict
 
 pytestmark = pytest.mark.cluster
 
-EXAMPLES = Path(__file__).parents[3] / "docs" / "examples" / "maelstrom"
 PARTITION, CRASH = frozenset({"partition"}), frozenset({"crash"})
 
 
@@ -20,13 +16,7 @@ PARTITION, CRASH = frozenset({"partition"}), frozenset({"crash"})
 def run_example(tmp_path):
     def run(workload, edits=None, *, until, node_count=1, time_limit=0.3, recovery_time=0.0, **settings):
         """Test an edited example. Short runs prove little on a stalled machine, so lengthen them until one does."""
-        source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text(encoding="utf-8")
-        for old, new in (edits or {}).items():
-            assert source.count(old) == 1
-            source = source.replace(old, new)
-        (tmp_path / "program.py").write_text(source, encoding="utf-8")
-        shutil.copy(EXAMPLES / "node.py", tmp_path)
-        command = (sys.executable, "-S", str(tmp_path / "program.py"))
+        command = example_command(tmp_path, workload, edits)
         for scale in (1, 3, 9, 27):
             folder = tmp_path / f"run{scale}"
             folder.mkdir()

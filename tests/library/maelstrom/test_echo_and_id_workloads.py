@@ -71,11 +71,17 @@ def test_id_verdicts_agree_with_comparing_every_pair():
         pairs = list(combinations([number for (number, _), outcome in calls if outcome == "ok"], 2))
         expected = "broken" if any(first == second for first, second in pairs) else "holds" if pairs else "inconclusive"
         history = [generate(spelling, outcome) for (_, spelling), outcome in calls]
-        assert verdict(findings("unique-ids", history)) == expected
+        assert verdict(findings("unique-ids", history, node_count=1)) == expected
         verdicts.add(expected)
 
     compare()
     assert verdicts == {"holds", "broken", "inconclusive"}
+
+
+def test_the_ids_of_only_one_of_several_nodes_are_inconclusive():
+    history = [generate(1), generate(2)]
+    assert verdict(findings("unique-ids", [*history, generate(3, "info", node="n1")])) == "inconclusive"
+    assert verdict(findings("unique-ids", [*history, generate(3, node="n1")])) == "holds"
 
 
 def test_a_repeated_id_is_shown_with_both_requests():

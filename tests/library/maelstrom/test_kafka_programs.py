@@ -1,10 +1,7 @@
 """The example program for the kafka workload, and buggy edits of it, on real processes."""
 
-import shutil
-import sys
-from pathlib import Path
-
 import pytest
+from maelstrom_examples import example_command
 
 from ds101.maelstrom import command
 from ds101.maelstrom.runner import run_test
@@ -13,17 +10,16 @@ from ds101.verdict import Verdict
 
 pytestmark = pytest.mark.cluster
 
-EXAMPLES = Path(__file__).parents[3] / "docs" / "examples" / "maelstrom"
 PROPERTIES = {"well-formed replies", "unique offsets", "no duplicates", "no phantom messages", "monotonic offsets"}
 PROPERTIES |= {"no skipped messages", "no lost messages", "committed offsets"}
 
 
-def verdicts_of(program, folder):
-    """Test a program with a single key, for long enough that both nodes acknowledge a send, even on a slow machine."""
+def verdicts_of(folder, edits=None):
+    """Test the example with a single key, until both nodes have acknowledged a send, even on a slow machine."""
     for seconds in (0.4, 2.0, 10.0):
         settings = Settings(
             "kafka",
-            (sys.executable, str(program)),
+            example_command(folder, "kafka", edits),
             node_count=2,
             concurrency=4,
             time_limit=seconds,
@@ -41,7 +37,7 @@ def verdicts_of(program, folder):
 
 
 def test_the_example_passes(tmp_path):
-    assert verdicts_of(EXAMPLES / "kafka.py", tmp_path) == dict.fromkeys(PROPERTIES, Verdict.HOLDS)
+    assert verdicts_of(tmp_path) == dict.fromkeys(PROPERTIES, Verdict.HOLDS)
 
 
 @pytest.mark.parametrize(
@@ -62,11 +58,7 @@ def test_the_example_passes(tmp_path):
     ],
 )
 def test_a_buggy_edit_of_the_example_is_caught(tmp_path, correct, buggy, name):
-    source = (EXAMPLES / "kafka.py").read_text(encoding="utf-8")
-    assert source.count(correct) == 1
-    (tmp_path / "kafka.py").write_text(source.replace(correct, buggy), encoding="utf-8")
-    shutil.copy(EXAMPLES / "node.py", tmp_path)
-    assert verdicts_of(tmp_path / "kafka.py", tmp_path)[name] is Verdict.BROKEN
+    assert verdicts_of(tmp_path, {correct: buggy})[name] is Verdict.BROKEN
 
 
 COMMITS_IN_A_DICT = {
@@ -76,18 +68,14 @@ COMMITS_IN_A_DICT = {
 }
 
 
+@pytest.mark.in_ci("dict")
 @pytest.mark.extended
 @pytest.mark.parametrize(("edits", "code"), [({}, 0), (COMMITS_IN_A_DICT, 1)], ids=["lin-kv", "dict"])
 def test_a_lost_commit_fails_the_command(tmp_path, capsys, edits, code):
-    source = (EXAMPLES / "kafka.py").read_text(encoding="utf-8")
-    for old, new in edits.items():
-        assert source.count(old) == 1
-        source = source.replace(old, new)
-    program = tmp_path / "kafka.py"
-    program.write_text(source, encoding="utf-8")
-    shutil.copy(EXAMPLES / "node.py", tmp_path)
-    # Only n0 has a client, so n1 never receives a commit itself.
-    options = "test -w kafka --node-count 2 --concurrency 1 --time-limit 4 --rate 20 --recovery-time 0"
-    arguments = [*options.split(), "--output", str(tmp_path / "store"), "--bin", sys.executable, "--", str(program)]
+    python, *program = example_command(tmp_path, "kafka", edits)
+    options = "test -w kafka --node-count 2 --concurrency 2 --time-limit 4 --recovery-time 0"
+    # The bug shows only in a key that just one node has committed. A few long logs often have none.
+    options += " --rate 100 --max-writes-per-key 2"
+    arguments = [*options.split(), "--output", str(tmp_path / "store"), "--bin", python, "--", *program]
     assert command.main(arguments) == code
     assert ('failed the check "no lost commits"' in capsys.readouterr().out) == bool(edits)

@@ -10,8 +10,8 @@ from maelstrom_puppet import TIMEOUT, puppet, received, run, wait_for
 
 from ds101 import Cluster, Trace
 from ds101.errors import Mistake, NodeError
-from ds101.maelstrom import Body, message_counts, node_folder, nodes_with_services, pipes, standard_error
-from ds101.processes.event_loop import PreciseEventLoop
+from ds101.maelstrom import Body, message_counts, node_folder, nodes_with_services, pipes, program, standard_error
+from ds101.processes.event_loop import new_event_loop
 from ds101.world.faults import Drop
 from ds101.world.name_validation import check_dropped_types
 
@@ -169,6 +169,12 @@ def test_a_flood_does_not_block_commands_and_cannot_fill_a_held_link():
         assert len(standard_error(world, "n1")) <= 2 * 1024 * 1024
 
 
+def test_a_traceback_is_quoted_without_colors_in_a_notebook():
+    code = "import os; os.environ['FORCE_COLOR'] = '1'; 1 / 0"  # In a notebook, the program inherits this variable.
+    with pytest.raises(NodeError, match="ZeroDivisionError: division by zero"):
+        Cluster(program([sys.executable, "-Sc", code]), 1).close()
+
+
 def test_the_threads_that_windows_needs_relay_all_three_streams(monkeypatch):
     monkeypatch.setattr(pipes, "NEEDS_THREADS", True)
     code = "import sys; line = sys.stdin.buffer.readline(); sys.stderr.write('log'); sys.stdout.buffer.write(line)"
@@ -185,6 +191,6 @@ def test_the_threads_that_windows_needs_relay_all_three_streams(monkeypatch):
                 child.write(b"\n")
                 await asyncio.sleep(0.01)
 
-    with asyncio.Runner(loop_factory=PreciseEventLoop) as runner:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(asyncio.wait_for(relay(), TIMEOUT))
     assert (output, log) == (line, b"log")

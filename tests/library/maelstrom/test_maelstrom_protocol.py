@@ -54,7 +54,7 @@ def test_a_damaged_line_is_accepted_exactly_if_it_is_still_a_message(start, leng
     try:
         message = json.loads(line.decode())
         expected = (message["src"], message["dest"], message["body"])
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         expected = ()
     first, second = parse(VALID + b"\n" + line + b"\n", positions)
     assert first == ("n1", "n2", {"type": "gossip"})

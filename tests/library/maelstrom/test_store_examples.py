@@ -1,11 +1,9 @@
 """The example programs for lin-kv and transactions, and buggy variants of them, on real processes."""
 
 import re
-import shutil
-import sys
 
 import pytest
-from paths import ROOT
+from maelstrom_examples import example_command
 
 from ds101 import Verdict
 from ds101.maelstrom.runner import run_test
@@ -13,17 +11,12 @@ from ds101.maelstrom.settings import Settings
 
 pytestmark = pytest.mark.cluster
 
-EXAMPLES = ROOT / "docs/examples/maelstrom"
 WEAK = {"consistency_models": ("read-uncommitted", "read-committed")}
 
 
-def runs(folder, workload, old="", new="", **settings):
+def runs(folder, workload, edits=None, **settings):
     """Yield ever longer tests of an edited example, because a stalled machine sends few requests in a short one."""
-    source = (EXAMPLES / f"{workload.replace('-', '_')}.py").read_text(encoding="utf-8")
-    assert old in source
-    (folder / "program.py").write_text(source.replace(old, new), encoding="utf-8")
-    shutil.copy(EXAMPLES / "node.py", folder)
-    command = (sys.executable, "-S", str(folder / "program.py"))
+    command = example_command(folder, workload, edits)
     for time_limit in (0.5, 2, 8, 20):
         yield run_test(Settings(workload, command, time_limit=time_limit, rate=100, **settings), folder)
 
@@ -73,16 +66,8 @@ FIRST_WRITES = 'store.update({k: (clock, node.id, v) for f, k, v in reversed(res
 )
 def test_a_buggy_variant_is_caught(tmp_path, workload, old, new, name, headline):
     # With one client, the requests and the replies are the same in every run.
-    tests = runs(
-        tmp_path,
-        workload,
-        old,
-        new,
-        node_count=1,
-        concurrency=1,
-        recovery_time=0,
-        **(WEAK if name.startswith("read") else {}),
-    )
+    models = WEAK if name.startswith("read") else {}
+    tests = runs(tmp_path, workload, {old: new}, node_count=1, concurrency=1, recovery_time=0, **models)
     finding = next(run for run in tests if run.verdict is Verdict.BROKEN).finding(name)
     assert re.search(headline, finding.result.headline)
     assert finding.operations

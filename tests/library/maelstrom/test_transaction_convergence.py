@@ -10,7 +10,7 @@ from maelstrom_histories import workload
 from ds101.history import History, Operation
 from ds101.maelstrom.body import Body
 from ds101.maelstrom.services import SERVICES
-from ds101.maelstrom.workloads.convergence import KEYS_PER_READ, MAX_KEYS, MAX_REPEATED_READS
+from ds101.maelstrom.workloads.convergence import KEYS_PER_GROUP, KEYS_PER_READ, MAX_REPEATED_READS
 from ds101.verdict import Verdict
 
 NODES = ("n0", "n1", "n2")
@@ -93,11 +93,26 @@ def test_each_kind_of_disagreement_has_its_own_message(name, destinations, nodes
     assert finding.operations
 
 
-def test_the_final_reads_are_bounded_and_cover_the_whole_test():
-    replicas = Replicas(lambda node, number: [node] if 100 < number < 130 else NODES)
+@pytest.mark.parametrize("lost", [0, 100, 101, 102, 700])
+def test_the_final_reads_find_a_single_unreplicated_write_among_many_keys(lost):
+    replicas = Replicas(lambda node, number: [node] if number == lost else NODES)
+    finding, _ = run(replicas.execute, length=1000, max_writes_per_key=1)
+    assert finding.result.verdict is Verdict.BROKEN
+
+
+def test_the_final_reads_are_bounded_if_no_key_agrees():
+    replicas = Replicas(lambda node, number: [node])
     finding, final = run(replicas.execute, length=1000, max_writes_per_key=1)
     assert finding.result.verdict is Verdict.BROKEN
-    assert len(final) <= len(NODES) * (MAX_KEYS // KEYS_PER_READ + MAX_REPEATED_READS)
+    keys = next(replicas.numbers)
+    assert keys > 4 * KEYS_PER_GROUP
+    assert len(final) <= len(NODES) * (keys // KEYS_PER_READ + 1 + MAX_REPEATED_READS)
+
+
+@pytest.mark.parametrize("service", ["seq-kv", "lww-kv"])
+def test_many_keys_in_a_service_with_stale_reads_agree(service):
+    finding, _ = run(in_service(service, 1), length=1000, max_writes_per_key=1)
+    assert finding.result.verdict is Verdict.HOLDS, finding.result.text()
 
 
 def test_unanswered_final_reads_are_inconclusive():

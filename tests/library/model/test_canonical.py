@@ -1,7 +1,5 @@
 """Equal values have the same canonical form, different values have different forms, and decoding inverts encoding."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -181,14 +181,14 @@ def test_a_field_that_was_modified_in_place_is_checked_again_when_it_is_sent(inv
         encode(message)
 
 
-@pytest.mark.parametrize("annotation", [int, Any, list[int]])
+@pytest.mark.parametrize("annotation", [int, Any, int | None, list[int], list[Any], list[int] | None])
 @pytest.mark.parametrize("sign", [1, -1])
 def test_an_integer_either_arrives_or_is_rejected_as_too_long(annotation, sign):
-    cls, wrap = message_class(annotation), (lambda n: [n]) if annotation == list[int] else (lambda n: n)
+    cls, wrap = message_class(annotation), (lambda n: [n]) if "list" in str(annotation) else (lambda n: n)
     assert round_trip(cls(wrap(sign * (10**4299 - 1)))).x == wrap(sign * (10**4299 - 1))
-    for digits in (4299, 5000):
-        with pytest.raises(Mistake):
-            cls(wrap(sign * 10**digits))
+    for digits in (4300, 4301, 5000):
+        with pytest.raises(Mistake, match="holds an integer of 4,300 digits or more"):
+            cls(wrap(sign * 10 ** (digits - 1)))
 
 
 def test_a_value_that_contains_itself_is_rejected():
@@ -226,9 +226,7 @@ def test_a_timer_fires_with_the_value_that_it_was_set_with():
         assert world.state("n1")["fired"] == ["n2"]
 
 
-@pytest.mark.needs("python3.12")
 def test_a_recursive_type_alias_can_be_a_field():
-    scope = {"Ping": Ping}
-    exec("type Tree = Ping | tuple[Tree, ...] | bytes", scope)
-    message = message_class(scope["Tree"])((Ping(1), (b"a", ())))
+    type Tree = Ping | tuple[Tree, ...] | bytes
+    message = message_class(Tree)((Ping(1), (b"a", ())))
     assert round_trip(message) == message

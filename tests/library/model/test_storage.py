@@ -138,7 +138,7 @@ def test_modifying_an_object_that_was_read_does_not_change_the_stored_one(storag
     ):
         try:
             change()
-        except (AttributeError, Mistake):
+        except AttributeError, Mistake:
             continue
     assert storage["key"] == value
 

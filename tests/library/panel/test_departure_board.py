@@ -9,18 +9,14 @@ from ds101.labs import operate
 
 
 @pytest.mark.cluster
-def test_the_panel_reports_the_gate_that_a_restarted_primary_has_lost():
-    panel = operate("07", OnePrimary).panel
-    try:
-        panel.handle({})
-        wait_until(lambda: panel.answer("n2", "gate", "B2")[0] == "served")
-        assert not panel.summary()["violation"]
-        panel.handle({"act": ["crash", "n1"]})
-        panel.handle({"act": ["restart", "n1"]})
-        wait_until(lambda: panel.summary()["violation"])
-        assert "A1" in panel.summary()["violation"][0]
-    finally:
-        panel.close("The test has ended.")
+def test_the_panel_reports_the_gate_that_a_restarted_primary_has_lost(start_panel):
+    panel = start_panel(operate("07", OnePrimary).panel)
+    wait_until(lambda: panel.answer("n2", "gate", "B2")[0] == "served")
+    assert not panel.summary()["violation"]
+    panel.handle({"act": ["crash", "n1"]})
+    panel.handle({"act": ["restart", "n1"]})
+    wait_until(lambda: panel.summary()["violation"])
+    assert "A1" in panel.summary()["violation"][0]
 
 
 def test_the_simulated_passengers_keep_reading_through_crashes():

@@ -112,8 +112,7 @@ def test_a_safe_method_sends_no_message_to_the_users_own_system(gateway, method)
     "header",
     [
         ("If-None-Match", "*"),
-        ("if-match", '"1"'),
-        ("If-Unmodified-Since", "Sat, 29 Oct 1994 19:43:31 GMT"),
+        ("if-match", "*"),
         ("Content-Range", "bytes 0-2/9"),
         ("Content-Encoding", "gzip"),
         ("Transfer-Encoding", "gzip, chunked"),
@@ -123,6 +122,21 @@ def test_a_write_with_a_header_that_cannot_be_honored_is_refused(gateway, header
     status, text = request(gateway, "PUT", "n1/seat", b"bob", [header])
     assert (status, header[0] in text) == (400, True)
     assert gateway.backend.requests == []
+
+
+@pytest.mark.parametrize(("method", "body"), [("GET", None), ("HEAD", None), ("PUT", b"bob"), ("POST", b"bob")])
+def test_preconditions_follow_rfc_9110_for_a_resource_without_dates_tags_or_ranges(gateway, method, body):
+    date = "Sat, 29 Oct 1994 19:43:31 GMT"
+    assert request(gateway, method, "n1/seat", body, [("if-match", '"1"')])[0] == 412
+    assert gateway.backend.requests == []
+    for headers in (
+        [("If-Modified-Since", date)],
+        [("If-Unmodified-Since", date)],
+        [("If-Range", date), ("Range", "bytes=0-1")],
+        [("If-None-Match", '"1", W/"*"')],
+    ):
+        assert request(gateway, method, "n1/seat", body, headers) == request(gateway, method, "n1/seat", body)
+    assert len(gateway.backend.requests) == 8
 
 
 @pytest.mark.parametrize(

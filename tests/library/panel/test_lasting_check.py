@@ -168,6 +168,22 @@ def test_a_late_stale_read_is_explained_by_the_requests_that_are_kept(service, h
     assert script.store.shown_violation.result.evidence.operation.began == script.now
 
 
+@STORES
+@pytest.mark.parametrize("stale", [None, "valid"])
+@pytest.mark.parametrize(("outcome", "named"), [("ok", "the write k = withdrawn"), ("info", "value='withdrawn'")])
+def test_the_text_and_the_diagram_show_the_latest_write_that_was_lost(service, stale, outcome, named):
+    script = Script(service)
+    script.request("valid")
+    script.request("withdrawn", old="valid", outcome=outcome)
+    for _ in range(30):
+        script.request(old="withdrawn")
+    script.request(old=stale)
+    assert named in script.store.violation[1]
+    write = script.store.shown_violation.result.evidence.order[1]
+    assert write.request.value == "withdrawn"
+    assert f"2 you  {script.store.model.label(write)}" in repr(script.store.diagram)
+
+
 def test_reads_of_missing_keys_leave_nothing_behind():
     script = Script(ReplicatedBoxOffice)
     script.request(key="a")

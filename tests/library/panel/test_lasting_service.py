@@ -1,13 +1,14 @@
-"""What a running service keeps does not grow with the number of its requests."""
+"""What a running service keeps does not grow with the number of its requests, and it names the handlers that do."""
 
 import gc
 import weakref
-from contextlib import ExitStack
 
 import pytest
 from survivors import wait_until
 
 from ds101 import Message, Node, on
+from ds101.cluster.private_process import COSTLY_BYTES, COSTLY_MESSAGES
+from ds101.cluster.reports import COSTLY_RUNS
 from ds101.event import Event
 from ds101.labs import lab10
 from ds101.labs.lab10.services import Pharmacy
@@ -40,18 +41,36 @@ class Store(Node):
         self.callers.append(client)
 
 
+class Copy(Message):
+    text: str
+
+
+class Hoarder(Node):
+    """A store for lab10 that never answers a read. A write's key names its cost, and its value the size."""
+
+    @on(lab10.Write)
+    def write(self, request, client):
+        size = int(request.value)
+        if request.key == "store":
+            self.storage["all"] = "x" * size
+        elif request.key == "send":
+            self.send(self.id, Copy("x" * size))
+        else:
+            for _ in range(min(size, COSTLY_MESSAGES)):
+                self.send(self.id, Copy(""))
+        self.send(client, lab10.Done())
+
+    @on(Copy, lab10.Read)
+    def ignore(self, message, sender):
+        pass
+
+
 @pytest.fixture
-def start():
-    with ExitStack() as stack:
+def start(start_panel):
+    def started(service, parts, **settings):
+        return start_panel(Panel(type("Quiet", (service,), {"size": 1, "clients": (), **settings}), parts))
 
-        def started(service, parts, **settings):
-            panel = Panel(type("Quiet", (service,), {"size": 1, "clients": (), **settings}), parts)
-            stack.callback(panel.close, "The test has ended.")
-            panel.handle({})
-            wait_until(lambda: "nodes" in panel.summary())
-            return panel
-
-        yield started
+    return started
 
 
 @pytest.mark.cluster
@@ -90,6 +109,30 @@ def test_only_the_latest_calls_wait_for_a_late_reply(start, monkeypatch):
     for _ in range(5):
         wait_until(lambda: "If one comes" in panel.answer("n1", "Keep", None).text)
     assert len(panel._deployment._cluster.clients._calls) == 2
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize(
+    ("key", "cost"),
+    [("store", "writes over 50 kB to self.storage"), ("send", "sends over 50 kB"), ("many", "sends over 100 messages")],
+)
+def test_a_handler_that_is_costly_again_and_again_is_named_on_the_page_and_in_a_timeout(start, monkeypatch, key, cost):
+    monkeypatch.setattr("ds101.panel.deployment.WINDOW", 1e6)
+    panel = start(Pharmacy, [Hoarder], timeout=30.0, growth_advice=lambda *_: "Keep less.")
+    deployment = panel._deployment
+    for size in [1] * COSTLY_RUNS + [COSTLY_BYTES] * (COSTLY_RUNS - 1):
+        panel.answer("n1", key, str(size))
+    assert deployment.slowdown() == ""
+    panel.answer("n1", key, str(COSTLY_BYTES))
+    wait_until(lambda: panel.summary()["notice"])
+    notice = panel.summary()["notice"]
+    assert notice.startswith(f"The handler for Write {cost} at a time.")
+    assert notice.endswith("Keep less.")
+    monkeypatch.setattr(panel.service, "timeout", 0.01)
+    answer = panel.answer("n1", key, None)
+    assert (answer.status, answer.body) == ("timeout", f"{answer.text}\n{notice}\n")
+    monkeypatch.setattr("ds101.panel.deployment.WINDOW", 0)
+    assert deployment.slowdown() == ""
 
 
 def test_the_row_of_a_raft_node_follows_a_long_log_without_keeping_it():

@@ -7,7 +7,7 @@ import socket
 import subprocess
 import sys
 import threading
-from contextlib import ExitStack, closing
+from contextlib import closing
 from http.client import HTTPConnection
 from urllib.parse import quote, urlsplit
 
@@ -51,18 +51,8 @@ def http(url, body=None):
 
 
 @pytest.fixture
-def start():
-    """Provide a function that starts a panel as its page would."""
-    with ExitStack() as stack:
-
-        def started(part=ConsistentStore, **options):
-            panel = operate("lab10", part, **options).panel
-            stack.callback(panel.close, "The test has ended.")
-            panel.handle({})
-            wait_until(lambda: "nodes" in panel.summary() or panel.summary()["ended"])
-            return panel
-
-        yield started
+def start(start_panel):
+    return lambda part=ConsistentStore, **options: start_panel(operate("lab10", part, **options).panel)
 
 
 @pytest.mark.extended
@@ -128,7 +118,7 @@ def test_the_terminal_shows_every_line_of_a_burst_even_if_they_are_equal(tmp_pat
     command = [sys.executable, "-m", "ds101", "run", "lab10", source]
     with log.open("wb") as output, subprocess.Popen(command, stdout=output, stderr=output) as run:
         try:
-            wait_until(lambda: b"n1 | last line" in log.read_bytes())
+            wait_until(lambda: b"n1 | last line" in log.read_bytes(), LONG_TIMEOUT)
         finally:
             run.kill()
     assert log.read_bytes().count(b"n1 | again") == 3000

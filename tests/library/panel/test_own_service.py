@@ -8,7 +8,7 @@ import socket
 import subprocess
 import sys
 import time
-from contextlib import ExitStack, closing
+from contextlib import closing
 from dataclasses import dataclass
 from enum import Enum
 from http.client import HTTPConnection
@@ -83,18 +83,8 @@ def http(url, body=None):
 
 
 @pytest.fixture
-def start():
-    """Provide a function that starts a panel as its page would."""
-    with ExitStack() as stack:
-
-        def started(*arguments, **options):
-            panel = operate(*arguments, **options).panel
-            stack.callback(panel.close, "The test has ended.")
-            panel.handle({})
-            wait_until(lambda: "nodes" in panel.summary() or panel.summary()["ended"])
-            return panel
-
-        yield started
+def start(start_panel):
+    return lambda *arguments, **options: start_panel(operate(*arguments, **options).panel)
 
 
 def chips(panel, index=0):
@@ -234,6 +224,46 @@ def test_the_panel_shows_a_reply_that_needed_another_request(start, monkeypatch)
     assert not panel.summary()["error"]
 
 
+@pytest.mark.cluster
+def test_a_late_result_replaces_the_waiting_text_of_its_own_request_only(start, monkeypatch):
+    monkeypatch.setattr(OwnService, "timeout", 0.05)
+    panel = start(Table, n=3)
+
+    def ask_paused(index, value):
+        node = f"n{index + 1}"
+        panel.handle({"act": ["pause", node]})
+        wait_until(lambda: panel.summary()["nodes"][index]["state"] == "paused")
+        panel.handle({"ask": [node, "Put", json.dumps({"key": "a", "value": value})]})
+        wait_until(lambda: panel.summary()["reply"].startswith(f"{node}: no reply so far"))
+
+    ask_paused(0, 1)
+    ask_paused(1, 1)
+    panel.handle({"act": ["resume", "n2"]})
+    wait_until(lambda: panel.summary()["reply"] == "n2: Count(count=1)")
+    panel.handle({"act": ["resume", "n1"]})
+    wait_until(lambda: "sent to n1: Count" in str(panel.summary()["news"]))
+    assert panel.summary()["reply"] == "n2: Count(count=1)"
+
+    ask_paused(2, 0)
+    panel.handle({"act": ["resume", "n3"]})
+    wait_until(lambda: panel.summary()["reply"] == "n3: no reply, because of an error in the code")
+
+
+@pytest.mark.cluster
+def test_a_request_is_in_the_news_before_it_has_a_result(start, monkeypatch):
+    monkeypatch.setattr(OwnService, "timeout", 10 * LONG_TIMEOUT)
+    panel = start(Table, n=1)
+
+    def news():
+        return [text for _, text in panel.summary()["news"] if text.startswith("You")]
+
+    requests = [{"act": ["pause", "n1"]}, {"ask": ["n1", "Size", "{}"]}, {"act": ["resume", "n1"]}]
+    for request, count in zip(requests, (1, 2, 4), strict=True):
+        panel.handle(request)
+        wait_until(lambda count=count: len(news()) == count)
+    assert news()[1:] == ["You sent Size() to n1.", "You resumed n1.", "Your Size() → n1: Count(count=0)"]
+
+
 @pytest.mark.parametrize(
     ("first", "second"),
     [
@@ -348,6 +378,7 @@ def test_ds101_run_serves_a_lab_that_passes_its_class_to_operate(tmp_path):
             run.kill()
 
 
+@pytest.mark.in_make_test("line 2")
 @pytest.mark.subprocess
 @pytest.mark.parametrize(("source", "message"), [("pass", "does not call operate"), ("\n1 / 0", "line 2")])
 def test_ds101_run_explains_why_a_file_starts_nothing(tmp_path, source, message):

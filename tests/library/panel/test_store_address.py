@@ -1,7 +1,7 @@
 """`URL/any/KEY`, the address of a whole store in lab13 and lab14."""
 
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import closing
 from http.client import HTTPConnection
 from urllib.parse import urlsplit
 
@@ -45,30 +45,25 @@ class CapstoneStore(Node):
 
 
 @pytest.fixture
-def start(monkeypatch):
+def start(start_panel, monkeypatch):
     """Provide a function that starts two nodes without the story's clients, and returns the panel and the history."""
     monkeypatch.setattr("ds101.panel.traffic.RETRY_DELAY", 0.01)
-    with ExitStack() as stack:
 
-        def started(service=ReplicatedBoxOffice, part=Store):
-            history = []
+    def started(service=ReplicatedBoxOffice, part=Store):
+        history = []
 
-            class Quiet(service):
-                size = 2
-                clients = ()
-                timeout = 30.0
+        class Quiet(service):
+            size = 2
+            clients = ()
+            timeout = 30.0
 
-                def began(self, query, operation):
-                    history.append(operation)
-                    super().began(query, operation)
+            def began(self, query, operation):
+                history.append(operation)
+                super().began(query, operation)
 
-            panel = Panel(Quiet, [part])
-            stack.callback(panel.close, "The test has ended.")
-            panel.handle({})
-            wait_until(lambda: "nodes" in panel.summary())
-            return panel, history
+        return start_panel(Panel(Quiet, [part])), history
 
-        yield started
+    return started
 
 
 def http(panel, path, body=None):
@@ -98,6 +93,8 @@ def test_all_attempts_are_one_operation_that_fails_only_if_none_arrived(start, m
     panel, history = start()
     assert http(panel, "any/a", b"1") == (200, b"1")
     wait_until(lambda: [mark[1:3] for mark in panel.summary()["marks"]] == [("n1", "refused"), ("n2", "served")])
+    wait_until(lambda: "Your request to write a = 1 → n2: " in str(panel.summary()["news"]))
+    assert "You asked any node to write a = 1." in str(panel.summary()["news"])
     monkeypatch.setattr("ds101.panel.traffic.ANY_TIMEOUT", 0.2)
     for index, node, consequence in [(1, "n2", b"may still take effect"), (0, "n1", b"had no effect")]:
         panel.handle({"act": ["crash", node]})
@@ -113,6 +110,7 @@ def test_all_attempts_are_one_operation_that_fails_only_if_none_arrived(start, m
 
 def test_stop_ends_a_request_that_is_being_retried(start):
     panel, history = start()
+    panel.service.timeout = 0.5  # An attempt that is in flight at the stop may wait for its timeout.
     with ThreadPoolExecutor() as pool:
         response = pool.submit(http, panel, "any/refused")
         wait_until(lambda: history)

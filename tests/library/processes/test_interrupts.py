@@ -1,7 +1,5 @@
 """Interrupts are deferred until a critical section ends."""
 
-from __future__ import annotations
-
 import os
 import queue
 import signal

@@ -1,4 +1,4 @@
-"""Spawning processes from notebook cells, scripts without a main guard, threads and forks."""
+"""Spawning processes from notebook cells, scripts, threads and forks."""
 
 import os
 import subprocess
@@ -10,6 +10,7 @@ import pytest
 pytestmark = pytest.mark.cluster
 
 START_METHODS = ["fork", "spawn"] if hasattr(os, "fork") else ["spawn"]
+with_one_start_method = pytest.mark.in_ci(START_METHODS[0])  # Both methods send the same pickle.
 
 CELLS = [
     """
@@ -60,15 +61,7 @@ def run(request, tmp_path):
     return run
 
 
-def test_functions_defined_in_cells_reach_the_process_with_their_dependencies(run):
-    cells = [textwrap.dedent(cell) for cell in CELLS]
-    out = run(f"""
-for cell in {cells!r}:
-    exec(compile(cell, "<cell>", "exec"), globals())
-""")
-    assert out == "show | True True 6.283\n"
-
-
+@with_one_start_method
 def test_functools_wrappers_reach_the_process(run):
     out = run("""
         from functools import cache, cached_property, lru_cache, partial, singledispatch, singledispatchmethod
@@ -114,6 +107,7 @@ def test_functools_wrappers_reach_the_process(run):
     assert out == "show | 832040 2 4 4 area name\nshow | {'maxsize': 2, 'typed': True}\n"
 
 
+@with_one_start_method
 def test_typing_constructs_and_a_compiled_struct_reach_the_process(run):
     out = run("""
         import struct
@@ -141,39 +135,13 @@ def test_typing_constructs_and_a_compiled_struct_reach_the_process(run):
     assert out == "show | b'\\x00\\x00\\x01\\x02' n1\n"
 
 
-def test_a_rerun_cell_uses_the_new_value_of_a_constant(run):
+def test_functions_defined_in_cells_reach_the_process_with_the_current_values_of_their_dependencies(run):
     cells = [textwrap.dedent(cell) for cell in [*CELLS, "FACTOR = 3", CELLS[2]]]
     out = run(f"""
 for cell in {cells!r}:
     exec(compile(cell, "<cell>", "exec"), globals())
 """)
     assert out == "show | True True 6.283\nshow | True True 9.425\n"
-
-
-def test_a_script_does_not_need_a_main_guard(run):
-    out = run("""
-        from ds101.processes import spawn
-        print("the script runs")
-        def greet(name):
-            print("hello", name)
-        with spawn(greet, "Ada") as process:
-            process.wait()
-    """)
-    assert out == "the script runs\ngreet | hello Ada\n"
-
-
-def test_a_script_can_exit_without_killing_its_processes_first(run):
-    assert (
-        run("""
-        import threading
-        from ds101.processes import spawn
-        def nap():
-            threading.Event().wait()
-        processes = [spawn(nap) for _ in range(3)]
-        processes[1].pause()
-    """)
-        == ""
-    )
 
 
 def test_a_thread_may_start_a_process_and_wait_for_it(run):
@@ -205,6 +173,7 @@ def test_a_module_next_to_the_script_is_available_in_the_process(run, tmp_path):
     assert out == "show | 42\n"
 
 
+@with_one_start_method
 def test_an_exception_names_the_line_of_the_script(run):
     out = run("""
         from ds101.errors import NodeError

@@ -94,12 +94,12 @@ def kernel(directory, end=WAIT, start_method="fork"):
             process.kill()
 
 
-@pytest.mark.parametrize(
-    "victims", [("kernel",), ("kernel", "supervisor"), ("supervisor", "kernel")], ids=" then ".join
-)
-def test_nothing_survives_a_kill(victims, tmp_path, count):
+@pytest.mark.in_ci("fork", "kernel then supervisor-spawn")
+@pytest.mark.parametrize("start_method", ["fork", "spawn"])
+@pytest.mark.parametrize("victims", [["kernel"], ["kernel", "supervisor"], ["supervisor", "kernel"]], ids=" then ".join)
+def test_nothing_survives_a_kill(victims, start_method, tmp_path, count):
     for _ in range(count(1, 20)):
-        with kernel(tmp_path) as program:
+        with kernel(tmp_path, start_method=start_method) as program:
             program.kill(*victims)
             program.assert_cleaned_up(tmp_path)
 
@@ -113,14 +113,6 @@ def test_killing_the_supervisor_kills_its_children_and_the_kernel_recovers(tmp_p
             assert json.loads(stdout) == {"codes": [-signal.SIGKILL] * 5, "alive": True}
             assert stderr == ""
             program.assert_cleaned_up(tmp_path)
-
-
-@pytest.mark.extended
-@pytest.mark.parametrize("victims", [("kernel",), ("kernel", "supervisor"), ("supervisor", "kernel")], ids="+".join)
-def test_nothing_survives_a_kill_where_processes_are_not_forked(victims, tmp_path):
-    with kernel(tmp_path, start_method="spawn") as program:
-        program.kill(*victims)
-        program.assert_cleaned_up(tmp_path)
 
 
 WITHOUT_DEATH_SIGNAL = """
@@ -165,6 +157,7 @@ def test_a_stopped_process_dies_with_its_parent_even_without_the_parent_death_si
 ENDS = ["", "sys.exit(1)", "1 / 0", "raise KeyboardInterrupt", "import os; os._exit(0)"]
 
 
+@pytest.mark.in_ci("1 / 0", "os._exit", "spawn")
 @pytest.mark.extended
 @pytest.mark.parametrize(("end", "start_method"), [*((end, "fork") for end in ENDS), ("", "spawn")])
 def test_no_process_survives_when_the_program_exits(end, start_method, tmp_path):

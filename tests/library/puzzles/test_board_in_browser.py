@@ -100,6 +100,7 @@ def test_a_model_without_hints_folds_its_crowded_links_and_its_faults_and_its_te
     expect(page.locator("img")).to_have_count(0)
 
 
+@pytest.mark.in_ci("390")
 @pytest.mark.parametrize("width", [390, 1000])
 def test_a_nodes_name_is_shown_in_full_in_any_font(opened, width):
     names = ["n2", "bank", "transaction_coordinator_of_the_west"]

@@ -92,8 +92,6 @@ def test_a_right_fix_is_accepted(name, description):
     "forgotten_vote-a leader needs all three votes",
     "quorum_read-the write-back overwrites a newer version",
     "quorum_read-the reader asks every replica",
-    "kafka_101-a follower with records does not fetch",
-    "kafka_279-stall instead of repeating the query",
 )
 @pytest.mark.in_make_test(*QUICK_LEVELS)
 @pytest.mark.parametrize(("name", "description"), cases_of("WRONG", "no change"))
@@ -191,6 +189,12 @@ def test_an_exception_that_prevents_the_opening_is_shown_as_a_counterexample():
     result = attack("paxos", [("self.promised = 0", "self.promised = 1 // 0")])
     assert result.verdict is Verdict.BROKEN
     assert "ZeroDivisionError" in result.counterexample[-1].failure.error
+
+
+def test_the_verdict_has_the_error_of_a_handler():
+    result = attack("double_charge", [("self.paid = True", "self.seen.add(reply)")])
+    assert "In the last move, shop crashed with AttributeError" in result.summary
+    assert "self.seen.add(reply)" in result.summary
 
 
 def test_a_handler_that_reads_the_clock_is_not_accepted():

@@ -93,9 +93,9 @@ BUDGETS = [
 @pytest.mark.in_ci("duplicates", "partitions", "fifo")
 @pytest.mark.extended
 @pytest.mark.parametrize("budgets", BUDGETS, ids=str)
-def test_a_generated_puzzle_can_be_won_exactly_if_explore_breaks_it_and_in_as_few_steps(budgets):
+def test_a_generated_puzzle_can_be_won_exactly_if_explore_breaks_it_and_in_as_few_steps(budgets, count):
     verdicts = set()
-    for seed in range(12):
+    for seed in range(count(5, 12)):
         node = protocol(Random(seed), broadcasts=True, raises=seed % 3 == 0)
         model = {"clients": {"ada": [Call("n1", Ask())]}, "invariants": few_reach_two, **budgets}
         result = explore(node, 2, **model)

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 from paths import SAMPLES
+from solution_files import parts_in
 
 from ds101 import Message, Node, __version__, on
 from ds101.checking.check_command import check_file
-from ds101.checking.loading.submission import parts_in
 from ds101.checks.result import broken, holds
 from ds101.errors import NotYet
 from ds101.labs import check, judge

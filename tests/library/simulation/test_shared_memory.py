@@ -9,7 +9,7 @@ import pytest
 
 from ds101 import Call, Message, Node, Simulation, on
 from ds101.errors import Mistake
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 from ds101.trials import Counterexample, System, Trial, TrialGenerator, first_failure
 from ds101.verdict import Verdict
 
@@ -101,7 +101,7 @@ def test_a_helper_that_is_fixed_in_a_later_cell_is_accepted():
 
 
 def test_a_lab_accepts_shared_variables():
-    with accepting_any_design():
+    with LAB_MODE.applied():
         assert search(shared_table_server())
 
 

@@ -14,7 +14,7 @@ from types import ModuleType
 import pytest
 
 from ds101 import Message, Node, Simulation, Timer, on
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 from ds101.trials import System, first_failure
 from ds101.verdict import Verdict
 
@@ -62,6 +62,8 @@ DRAWS = {
     "unseeded": lambda: random.Random().random(),
     "system": lambda: random.SystemRandom().random(),
     "uuid": lambda: str(uuid.uuid4()),
+    "uuid8": lambda: str(uuid.uuid8()),
+    "partial uuid8": lambda: str(uuid.uuid8(1, None)),
     "token": lambda: secrets.token_hex(),
     "urandom": lambda: os.urandom(8).hex(),
 }
@@ -96,6 +98,13 @@ def test_draws_depend_only_on_the_seed_and_differ_between_processes(draw):
 
     assert values(1) == values(1)
     assert len({*values(1), *values(2)}) == 8
+
+
+def test_uuid8_keeps_the_blocks_that_it_is_given():
+    with Simulation(reader(lambda: f"{uuid.uuid8(0, 2, c=3)} {uuid.uuid8(b=0xABC)}"), n=1) as world:
+        complete, partial = world.call("n1", Ask()).value.split()
+    assert complete == str(uuid.uuid8(0, 2, 3))
+    assert partial.split("-")[2] == "8abc"
 
 
 def test_nodes_that_seed_the_global_generator_alike_draw_alike_as_real_processes_do():
@@ -141,7 +150,7 @@ def test_the_script_and_a_lab_keep_the_real_clock():
     with Simulation(reader(CLOCKS["time"]), n=1) as world:
         world.later(7200, lambda: readings.append(time.time()))
         world.wait(7200)
-    with accepting_any_design(), Simulation(reader(CLOCKS["time"]), n=1) as world:
+    with LAB_MODE.applied(), Simulation(reader(CLOCKS["time"]), n=1) as world:
         readings.append(world.call("n1", Ask()).value)
     assert type(time) is ModuleType
     assert began <= readings[0] <= readings[1] <= time.time()

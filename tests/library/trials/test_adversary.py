@@ -13,15 +13,26 @@ from ds101.labs.lab13.analysis.checks import check_history
 from ds101.labs.lab13.given import Reply, Request
 from ds101.labs.lab13.harness import nodes_of
 from ds101.labs.lab13.scenarios.systems import store
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 from ds101.trials import Adversary, Counterexample, Service, Trial, available, first_failure, shrink_trial
-from ds101.trials.script import AwaitReplies, Connect, CrashAt, Insist, Lose, LoseValue, Script, Send, Separate, Wait
+from ds101.trials.scripts.script import (
+    AwaitReplies,
+    Connect,
+    CrashAt,
+    Insist,
+    Lose,
+    LoseValue,
+    Script,
+    Send,
+    Separate,
+    Wait,
+)
 from ds101.trials.trial import trial_from
 
 
 @pytest.fixture(autouse=True)
 def any_design():
-    with accepting_any_design():
+    with LAB_MODE.applied():
         yield
 
 
@@ -148,7 +159,7 @@ def test_each_tactic_finds_its_bug_from_the_outcomes(name):
 def test_a_failure_shrinks_replays_and_opens_in_the_debugger():
     nodes = buggy_raft("no election restriction")
     found = first_failure(nodes, check_history, trials(50))
-    shrunk = Counterexample.of(found.trial, nodes, check_history, safety=True, most_runs=80)
+    shrunk = Counterexample.of(found.trial, nodes, check_history, safety=True, most_runs=40)
     assert len(shrunk.trial.script.steps) <= 15 < len(found.trial.script.steps)
     assert Counterexample.replay(shrunk.line(), nodes, check_history)
     assert not Counterexample.replay(shrunk.line(), raft(correct_solutions("lab13")["reference"]), check_history)

@@ -89,6 +89,7 @@ def test_every_way_of_allowing_crashes_finds_a_torn_write(way):
     assert not Counterexample.replay(line, AtomicBank, is_conserved)
 
 
+@pytest.mark.in_ci("group", "custom")
 @pytest.mark.parametrize("way", WAYS_TO_CRASH)
 def test_a_single_write_survives_every_way_of_crashing(way):
     found = first_failure(AtomicBank, is_conserved, replace(BANK, **WAYS_TO_CRASH[way]))

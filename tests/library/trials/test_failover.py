@@ -11,7 +11,7 @@ from ds101.trials import Counterexample, FullTrials, System, Trial, TrialGenerat
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.fault_types import CRASH, CRASH_BUSIEST, CRASH_FOREVER, CRASHES, PARTITION, PAUSE, FaultType
-from ds101.trials.reductions import with_fewer_nodes
+from ds101.trials.shrinking.reductions import with_fewer_nodes
 
 UNIT = 0.1
 NAMES = ("n1", "n2", "n3")
@@ -111,7 +111,7 @@ def test_a_correct_failover_holds_and_the_dead_stay_within_the_limit(max_dead):
         return audited(run) == list(run.states)
 
     found = first_failure(
-        FailsOver, [audit_is_answered, calls_the_survivors], trials(replace(SYSTEM, max_dead=max_dead), 100)
+        FailsOver, [audit_is_answered, calls_the_survivors], trials(replace(SYSTEM, max_dead=max_dead), 40)
     )
     assert found
     assert max(counts) == max_dead

@@ -1,7 +1,5 @@
 """The events of a fault schedule have the same effects in the simulation and on real processes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

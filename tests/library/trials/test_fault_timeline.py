@@ -9,7 +9,7 @@ from fault_generators import KINDS, draw_faults
 from ds101 import Node, Simulation
 from ds101.trace import Event, Trace
 from ds101.trials import FaultTimeline, Trial
-from ds101.trials.fault_timeline import CALL_ENDED
+from ds101.trials.faults.fault_timeline import CALL_ENDED
 
 NODES = ("n1", "n2", "n3", "n4", "n5")
 

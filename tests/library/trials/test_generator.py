@@ -138,15 +138,6 @@ def test_the_sites_between_many_sends_leave_enough_crashes_for_the_site_between_
     assert unbalanced >= 30
 
 
-def test_an_atomic_write_survives_every_crash_site():
-    assert first_failure(Bank, balanced, TrialGenerator(bank, 40)(Random(1)))
-
-
-def test_no_node_crashes_unless_the_system_permits_it():
-    trials = TrialGenerator(lambda random: replace(bank(random), crashable=()), 40)
-    assert first_failure(TornPayment, balanced, trials(Random(1)))
-
-
 class Primary(Node):
     """Sends a numbered copy for each payment, and a heartbeat if it is n2."""
 

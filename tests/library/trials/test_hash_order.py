@@ -65,11 +65,13 @@ def test_a_line_keeps_its_hash_seed_if_it_also_fails_under_one_that_python_chose
     assert run("random", "n2", line, "sorted") == ["broken", line]
 
 
+@pytest.mark.slow
 def test_a_line_without_a_hash_seed_is_tried_under_the_graders(run):
     dead, line, *_ = run(0)
     assert run(5, dead, line.removesuffix(".0"))[0] == "broken"
 
 
+@pytest.mark.slow
 def test_a_line_without_a_hash_seed_holds_only_if_the_order_does_not_matter(run):
     _, line, *_ = run("random")
     assert "." not in line

@@ -7,8 +7,8 @@ from ds101.checks.result import Requirement, broken, holds
 from ds101.trials import Counterexample, ShrinkRules, Trial, shrink_trial, truncate_at_violation
 from ds101.trials.counterexample import shrink_failure
 from ds101.trials.fault_schedule import FaultEvent, FaultSchedule, begin_and_end
-from ds101.trials.reductions import with_smaller_field
-from ds101.trials.shrink_budget import MIN_EVENTS, ShrinkBudget
+from ds101.trials.shrinking.reductions import with_smaller_field
+from ds101.trials.shrinking.shrink_budget import MIN_EVENTS, ShrinkBudget
 
 
 class Add(Message):

@@ -14,7 +14,7 @@ from ds101.debugger import record
 from ds101.draw import picture_of, steps_of
 from ds101.draw.row import SUMMARY
 from ds101.explorer import Violation
-from ds101.labs.stages.pinned_steps import steps_with_sender
+from ds101.labs.stages.explanations.pinned_steps import steps_with_sender
 from ds101.trace import Event, Trace
 from ds101.verdict import Verdict
 

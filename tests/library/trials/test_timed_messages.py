@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from ds101 import Message, Mistake, Node, Simulation, on
-from ds101.trials import Counterexample, System, Trial, TrialGenerator, first_failure, shrink_trial
-from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
+from ds101.trials import Counterexample, System, TrialGenerator, first_failure, shrink_trial
+from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, DELAY, DUPLICATION, LOSS, STALE_MESSAGES
 from ds101.trials.trial import trial_from
 from ds101.world.faults import TimedLink, Timing
@@ -172,6 +172,5 @@ def test_a_failure_shrinks_and_replays_and_its_report_names_the_old_message():
 
 
 def test_an_unknown_timing_is_refused():
-    faults = FaultSchedule(tuple(begin_and_end(0, 1, "timed", "n1", "n2", "soon")), 1)
     with pytest.raises(Mistake, match=r"timing='soon' is not valid\. Use one of 'late messages after a crash'"):
-        Trial(2, faults=faults).run(Peer)
+        list(begin_and_end(0, 1, "timed", "n1", "n2", "soon"))

@@ -109,6 +109,8 @@ def test_an_invalid_system_is_a_mistake(source, options, message):
         ((0.0, "crash at", ("n1", ("ask", "sending Ask", ""), 0, 0.1)), "Known names: Ask"),
         ((0.0, "crash at", ("n1", ("Ask", "sending Aks", ""), 0, 0.1)), "Known names: Ask"),
         ((0.0, "crash at", ("n1", "Ask")), "tuple such as"),
+        ((0.0, "crash at", ("n1", ("Ask", "sending Ask", None), 0, 0.1)), "tuple such as"),
+        ((0.0, "crash at", ("n1", ("Ask", "sending Ask", ""), -1, 0.1)), "tuple such as"),
         ((0.0, "partition", ("n1", "n2")), "list of names"),
         ((0.0, "drop", ("Ask", "N1", "n2")), "no node or client 'N1'"),
         ((0.0, "stale", ("n1", "n2", ("stael", 0.5))), "tuple such as"),

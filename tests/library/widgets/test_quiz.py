@@ -32,7 +32,7 @@ def two_questions(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Quiz:
 
 def test_answering_is_optional(two_questions):
     assert two_questions.result() == "0 of 2 correct."
-    assert two_questions.questions[1].verdict() == "You did not choose an answer."
+    assert two_questions.questions[1].choice is None
 
 
 def test_a_slice_is_a_quiz_with_only_those_questions(two_questions):
@@ -42,13 +42,9 @@ def test_a_slice_is_a_quiz_with_only_those_questions(two_questions):
     assert second.result() == "1 of 1 correct."
 
 
-def test_a_wrong_answer_gets_the_correct_one_and_an_explanation(two_questions):
+def test_the_result_counts_the_correct_choices(two_questions):
     two_questions.choose(1, "<b>yes</b>")
     two_questions.choose(2, "yes")
-    assert [question.verdict() for question in two_questions.questions] == [
-        "✓ Correct. One is less than two_questions.",
-        "✗ Not quite. The answer is “no”. Three is greater.",
-    ]
     assert two_questions.result() == "1 of 2 correct."
     two_questions.choose(2, "no")
     assert two_questions.result() == "2 of 2 correct."

@@ -70,6 +70,11 @@ def test_a_quiz_grades_itself(opened: Callable[..., Page], tmp_path: Path) -> No
     assert marks[0][1] != marks[1][1]
     page.get_by_label("no", exact=True).last.check()
     assert page.locator("label[data-mark]").count() == 1
+    page.reload()
+    assert page.locator(".grade").text_content() == ""  # These choices have not been submitted.
+    page.get_by_role("button", name="Check my answers").click()
+    page.reload()
+    assert page.locator(".grade").text_content() == "2 of 2 correct."
 
 
 def test_a_prediction_is_marked_once_it_has_been_compared(opened: Callable[..., Page], monkeypatch: Any) -> None:

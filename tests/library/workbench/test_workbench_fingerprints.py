@@ -29,12 +29,17 @@ def progress_after(folder, old, new, metadata):
     cells[CHECK].outputs = [new_output("display_data", metadata=points | metadata)]
     nbformat.write(new_notebook(cells=cells), folder / "lab01.ipynb")
     (part,) = lab_copies(folder, "lab01")
-    assert part.achieved == FIRST.points
+    assert part.achieved == (0 if part.note else FIRST.points)
     return part
 
 
 def test_a_fingerprint_is_the_same_in_every_release_and_version_of_python():
     assert fingerprint([new_code_cell(source) for source in SOURCES], CHECK) == SAVED
+
+
+def test_an_import_inside_a_function_has_the_fingerprint_that_python_3_11_saved():
+    sources = ["def encode(text):\n    import json\n    from struct import pack", "check('lab01', encode)"]
+    assert fingerprint([new_code_cell(source) for source in sources], 1) == "1fa2bf5dc6eae70a"
 
 
 @pytest.mark.parametrize(

@@ -23,7 +23,7 @@ from ds101.history import crowd
 from ds101.labs import Lab, Property, judge
 from ds101.labs.specification import Effort
 from ds101.labs.stages import SimulationStage, judge_in_stages
-from ds101.labs.stages.harness_nodes import nodes_for
+from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.widgets import cut
 from ds101.world.faults import CrashPoint, Drop, Link, StaleLink
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ds101 import Cluster, Message, Node, Simulation, on
-from ds101.labs.solution_rules.any_design import accepting_any_design
+from ds101.model.mode import LAB_MODE
 
 
 class Count(Message):
@@ -38,7 +38,7 @@ def test_a_state_shows_the_counts_at_the_time_that_it_was_taken(runtime):
             self.latest.last = self.value
             self.send(client, request)
 
-    with accepting_any_design(), runtime(Counting, n=1) as world:  # Only a lab lets simulated nodes change these.
+    with LAB_MODE.applied(), runtime(Counting, n=1) as world:  # Only a lab lets simulated nodes change these.
         before = world.state("n1")
         world.call("n1", Count())
         after = world.state("n1")

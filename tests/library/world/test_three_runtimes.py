@@ -43,6 +43,7 @@ def test_a_cluster_agrees_with_a_simulation(position, count):
         assert behavior_in(Cluster, generated.load(), generated.script) == expected
 
 
+@pytest.mark.in_ci("0", "5")
 @pytest.mark.slow
 @pytest.mark.parametrize("position", range(PROGRAMS_FOR_ALL_VALUES))
 def test_the_model_checker_agrees_with_a_simulation(position, count):

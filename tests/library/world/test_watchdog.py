@@ -17,7 +17,7 @@ from ds101.errors import HandlerStuck, HandlerTimeout
 from ds101.examples.ping_exercise import answers_a_ping
 from ds101.gc_pause import gc_paused
 from ds101.labs import check_exercise
-from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, handler_timeout, watchdog
+from ds101.world.watchdog import MIN_HANDLER_TIMEOUT, POLL_INTERVAL, REPEAT_TIMEOUT, handler_timeout, raise_in, watchdog
 
 pytestmark = pytest.mark.slow
 
@@ -136,7 +136,7 @@ def test_ctrl_c_stops_a_check_whose_handler_has_been_blocked_for_too_long():
             sleep(3600)
 
     def interrupt():
-        eventually(lambda: guard._has_raised)
+        eventually(lambda: guard._timeout == REPEAT_TIMEOUT)  # The watchdog has raised its exception.
         signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
 
     guard, interrupter = handler_timeout(0.1), threading.Thread(target=interrupt)
@@ -161,8 +161,28 @@ def test_code_after_the_guard_is_never_interrupted():
     work_for(4 * POLL_INTERVAL)
 
 
+def test_an_exception_that_is_sent_while_the_guard_exits_does_not_hit_later_code():
+    is_locked, guard = threading.Event(), handler_timeout()
+
+    def poll_slowly():
+        with watchdog._lock:
+            is_locked.set()
+            eventually(lambda: sys._current_frames()[guard.thread].f_code.co_name == "remove")
+            raise_in(guard.thread, HandlerStuck)
+
+    def exit_during_poll():
+        with guard:
+            threading.Thread(target=poll_slowly).start()
+            is_locked.wait()
+
+    with pytest.raises(HandlerStuck) as error:
+        exit_during_poll()
+    watchdog.remove(guard)
+    assert error.traceback[-1].name == "remove"
+
+
 def test_a_sample_does_not_keep_the_variables_of_a_function_alive():
-    # Python 3.13 prints a `BufferError` if it finds a view of a stream among such garbage.
+    # Python prints a `BufferError` if it finds a view of a stream among such garbage.
     def sampled():
         variable = threading.Event()
         sampler = threading.Thread(target=watchdog._poll)

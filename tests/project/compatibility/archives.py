@@ -1,7 +1,5 @@
 """Read and write the records of the releases. Each is one archive, so searches and linters do not see its files."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 from functools import cache

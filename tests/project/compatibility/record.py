@@ -8,8 +8,6 @@ Some samples come from a buggy solution of each lab, `labNN.py`, in which a line
 to check. These files are copied from the previous record, or made from a mutant if the lab is new.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -31,11 +29,11 @@ from lab_digests import is_release
 from packaging.version import Version
 from paths import ROOT
 from requirements import chromium_path
+from solution_files import parts_in
 
 from ds101 import Cluster, Message, Node, Simulation, Timer, Trace, Unreachable, __version__, on
 from ds101.checking.editing.linked_file import create_starter
 from ds101.checking.loading.linked_solution import prepare
-from ds101.checking.loading.submission import parts_in
 from ds101.checking.saved_counterexamples import FOLDER as SAVED_FOLDER
 from ds101.checking.saved_counterexamples import SavedCounterexamples
 from ds101.labs import judge

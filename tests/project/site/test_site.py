@@ -8,6 +8,7 @@ from urllib.parse import unquote, urlsplit
 import pytest
 from paths import ROOT
 from playwright.sync_api import expect
+from site_pages import unfold
 
 pytestmark = pytest.mark.extended
 
@@ -77,7 +78,7 @@ def test_every_kind_of_page_has_preview_tags_and_a_copyright_holder(site):
 def test_an_animation_plays_without_python(page, site_url):
     page.emulate_media(reduced_motion="reduce")  # Otherwise it could start by itself.
     page.goto(f"{site_url}course/06-replication-and-consistency.html")
-    page.locator(".ds101-unfold").evaluate_all("(buttons) => buttons.forEach((button) => button.click())")
+    unfold(page)
     player = page.locator(".ds101-player:visible").first
     player.locator("button[title=Play]").wait_for()
     start = player.evaluate("(player) => player.view.time")
@@ -97,13 +98,17 @@ def test_the_search_can_quote_a_page_without_sidebars(page, site_url):
 @pytest.mark.browser
 def test_the_search_page_can_be_used_on_a_phone(page, site_url):
     page.set_viewport_size({"width": 390, "height": 664})
-    page.goto(f"{site_url}search.html")
+    page.goto(site_url)
+    page.get_by_role("banner").get_by_role("link", name="Search").click()
     field = page.get_by_role("searchbox", name="Search terms")
     expect(field).to_be_in_viewport(ratio=1)
     field.fill("quorum")
     field.press("Enter")
     expect(page.locator("#search-results li").first).to_be_in_viewport()
     expect(field).to_have_value("quorum")
+    field.fill("zzzqqq")
+    field.press("Enter")
+    expect(page.locator(".search-summary")).to_contain_text("that all words are spelled correctly.")
 
 
 @pytest.mark.browser

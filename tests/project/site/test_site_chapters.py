@@ -4,17 +4,14 @@ These tests find cells by their kind, so that they do not depend on a chapter's 
 """
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import expect
 from site_cells import button, card, choose, edit, run
+from site_pages import block_python, unfold
 
 pytestmark = pytest.mark.browser
 
 FIRST_CHAPTER = "course/00-start-here.html"
 NEXT_COMPARISON = "xpath=following::div[contains(@class, 'tag_runnable')][contains(., '.compare(')][1]"
-
-
-def reveal(page: Page) -> None:
-    page.locator(".ds101-unfold").evaluate_all("(buttons) => buttons.forEach((button) => button.click())")
 
 
 def test_a_cell_with_real_processes_is_labeled_and_a_question_is_a_card_that_needs_no_python(page, site_url):
@@ -36,7 +33,8 @@ def test_a_cell_with_real_processes_is_labeled_and_a_question_is_a_card_that_nee
     assert not [url for url in requests if "python/files" in url or "editor.js" in url]
 
 
-def test_folded_code_shows_its_first_comment_and_can_be_opened_and_edited(page, site_url):
+def test_predictions_are_marked_and_folded_code_is_edited_although_python_cannot_be_downloaded(page, site_url):
+    block_python(page)
     page.goto(site_url + FIRST_CHAPTER)
     cell = page.locator(".tag_runnable:has(.ds101-plumbing)").first
     code = cell.locator(".cell_input")
@@ -47,14 +45,14 @@ def test_folded_code_shows_its_first_comment_and_can_be_opened_and_edited(page, 
     button(cell, "Edit").click()
     expect(cell.get_by_role("textbox")).to_be_focused()
 
-
-def test_a_card_marks_the_right_choice_and_a_wrong_prediction(page, site_url):
-    page.goto(site_url + FIRST_CHAPTER)
     question = page.locator(".tag_question").first
     question.get_by_role("radio").first.check()
     expect(question.locator("[data-mark=right]")).to_have_count(1)
     question.locator("label:not([data-mark]) input").first.click()
     expect(question.locator("[data-mark=wrong] input")).to_be_checked()
+
+    assert run(page.locator(".tag_runnable").last) == "Not run."
+    expect(page.get_by_text("could not be downloaded")).to_have_count(1)
 
 
 def test_a_numeric_result_marks_the_nearest_choice(page, site_url):
@@ -71,7 +69,7 @@ def test_cells_can_be_run_edited_stopped_and_restored(page, site_url):
     question = page.locator(".tag_question").first
     experiment, choice = question.locator(NEXT_COMPARISON), question.get_by_role("radio").first
     choice.check()
-    reveal(page)
+    unfold(page)
     assert run(experiment) == "Finished."
     expect(experiment.locator(".ds101-output")).to_contain_text(f"You predicted: {choice.get_attribute('value')}.")
 

@@ -6,6 +6,7 @@ import pytest
 from exercise_answers import MARKER
 from playwright.sync_api import FrameLocator, Locator, Page, expect
 from site_editor import replace_code
+from site_pages import block_python, store
 from site_puzzles import board_of, press
 
 pytestmark = pytest.mark.browser
@@ -68,10 +69,9 @@ def test_a_puzzle_keeps_its_fix(page, site_url):
         press(board_of(tab), "Fix the code")
         return board_of(tab)
 
-    page.context.route("**/_static/python/files/*", lambda route: route.abort())
-    page.goto(site_url + "404.html")
+    block_python(page)
     saved = {"ds101-puzzle-double_charge": "broken", "ds101-fix-double_charge": "old", "ds101-fix-gone": "no level"}
-    page.evaluate("(saved) => { Object.assign(localStorage, saved); }", saved)
+    store(page, site_url, saved)
     boards = [open_editor(tab) for tab in (page, page.context.new_page())]
     first, second = (board.locator(".cm-content") for board in boards)
     expect(second).to_have_text("old")

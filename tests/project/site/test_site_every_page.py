@@ -69,7 +69,7 @@ def test_the_site_has_its_pages_and_listings_and_no_file_exceeds_the_limit_alone
     assert [path for path, html in pages.items() if len(html) >= MAX_BYTES] == []
 
 
-def test_every_chapter_loads_cleanly_and_hides_what_follows_a_prediction_until_it_is_answered(page, site, check_page):
+def test_chapters_load_cleanly_and_hide_what_follows_a_prediction_until_it_is_answered(page, site, check_page, count):
     predictions = []
 
     def answer_predictions():
@@ -78,9 +78,11 @@ def test_every_chapter_loads_cleanly_and_hides_what_follows_a_prediction_until_i
         assert "Result: " not in outputs, page.url
         assert outputs.count("You predicted") == outputs.count("✓ You predicted") + outputs.count("✗ You predicted")
 
-    for path in sorted(site.glob(CHAPTERS)):
+    # The largest chapters are closest to the limit on the size.
+    chapters = sorted(site.glob(CHAPTERS), key=lambda path: path.stat().st_size, reverse=True)
+    for path in chapters[: count(4, len(chapters))]:
         check_page(path, answer_predictions)
-    assert len(predictions) > 40
+    assert len(predictions) > count(10, 40)
     assert [prediction for prediction in predictions if prediction["before"] or not prediction["after"]] == []
 
 

@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 from site_cells import button, card, edit, run
 from site_editor import replace_code
+from site_pages import PYTHON_FILES, hold_python, unfold
 
 pytestmark = pytest.mark.browser
 
@@ -56,21 +57,37 @@ def test_the_key_shows_a_card_beside_the_answer_and_never_a_verdict_on_old_code(
     expect(check.locator(".lab-panel")).to_be_visible()
 
 
-def test_a_verdict_belongs_to_the_code_that_was_there_when_python_had_started(page, site_url):
-    held, released = [], []
-    page.route("**/python/files/*", lambda route: route.continue_() if released else held.append(route))
+def test_a_verdict_belongs_to_the_code_of_all_earlier_cells_when_python_had_started(page, site_url):
+    release_python = hold_python(page)
     answer, check = open_exercise(page, site_url, width=1366)
     edit(answer, "class MyShop(Node): pass")
-    with page.expect_request("**/python/files/*"):
+    with page.expect_request(PYTHON_FILES):
         page.keyboard.press("Shift+Enter")
     replace_code(answer.get_by_role("textbox"), SHOP)
-    released.append(True)
-    for route in held:
-        route.continue_()
+    release_python()
     expect(card(check)).to_contain_text("Solved")
     expect(check.locator(".lab-stale")).to_have_count(0)
     replace_code(answer.get_by_role("textbox"), "class MyShop(Node): pass")
     expect(check.locator(".lab-stale")).to_be_visible()
+
+    # The answer comes to depend on a cell that the original code does not need.
+    helper = check.locator("xpath=preceding::div[contains(@class, 'tag_runnable')][2]")
+    unfold(page)
+    original = helper.locator(".cell_input pre").text_content()
+    edit(answer, SHOP.replace("owner == self.id", "same(owner, self.id)"))
+    working = original + "\nfrom operator import eq as same"
+    for code, verdict in ((working, "Solved"), (original, "Not yet"), (working, "Solved")):
+        edit(helper, code)
+        expect(check.locator(".lab-stale .ds101-outdated")).to_contain_text("has changed since this output, in cell")
+        assert run(answer) == "Finished."
+        expect(card(check).locator(".ds101-card-subject")).to_have_text(verdict)
+        expect(check.locator(".ds101-outdated")).to_have_count(0)
+
+    page.reload()
+    unfold(page)
+    expect(answer).to_contain_text("You have solved this exercise.")
+    edit(helper, original)
+    expect(answer).to_contain_text("The code has changed since you solved this exercise.")
 
 
 def test_an_output_scrolls_into_view_unless_the_reader_has_scrolled(page, site_url):

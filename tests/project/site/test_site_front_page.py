@@ -4,12 +4,12 @@ import re
 
 import pytest
 from browser_fixtures import TIMEOUT_MS
-from playwright.sync_api import Locator, Page, Route, expect
+from playwright.sync_api import Locator, Page, expect
+from site_pages import block_python, hold_python
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
 MAX_TAB_STOPS = 200
-PYTHON_FILES = "**/_static/python/files/*"
 # Playback is slow enough for people to follow, so the tests make the animation's clock run faster.
 FAST_FORWARD = "const frame = requestAnimationFrame; requestAnimationFrame = (draw) => frame((now) => draw(6 * now));"
 
@@ -19,9 +19,7 @@ def button(page: Page, name: str) -> Locator:
 
 
 def test_a_click_crashes_the_leader_without_python_and_the_keyboard_crashes_the_next_one(page, site_url):
-    held: list[Route] = []
-    released: list[bool] = []
-    page.route(PYTHON_FILES, lambda route: route.continue_() if released else held.append(route))
+    release_python = hold_python(page)
     page.add_init_script(FAST_FORWARD)
     page.goto(site_url)
     button(page, "Crash n5 (leader)").click()
@@ -30,9 +28,7 @@ def test_a_click_crashes_the_leader_without_python_and_the_keyboard_crashes_the_
     page.get_by_role("progressbar").wait_for()
     assert page.get_by_text("Recording", exact=True).is_visible()
     button(page, "Pause").click()
-    released.append(True)
-    for route in held:
-        route.continue_()
+    release_python()
     page.get_by_text("Live in Python").wait_for(timeout=3 * TIMEOUT_MS)  # This includes the start of Python.
     button(page, "Play").click()
     button(page, "Crash n1 (follows n4)").wait_for()
@@ -64,7 +60,7 @@ def test_the_recording_plays_without_python_and_a_failed_download_is_reported(pa
     assert all(response.url.startswith(site_url) and "/python/files/" not in response.url for response in responses)
     assert sum(len(response.body()) for response in responses) < 1_000_000
 
-    page.route(PYTHON_FILES, lambda route: route.abort())
+    block_python(page)
     for _ in range(MAX_TAB_STOPS):
         if page.evaluate("document.activeElement.shadowRoot?.activeElement.ariaLabel") == "Crash n5 (leader)":
             break

@@ -98,7 +98,7 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     assert "Practice score: 1 of 4 points." in (text := run_check(page)), text  # One of the two steps works.
     expect(card.content_frame.locator(".ds101-card-news.ds101-card-works")).to_contain_text("Step 1 works now.")
     write(page, TASK, solution)
-    expect(toolbar(page, CHECK)).to_contain_text("The code has changed")
+    expect(toolbar(page, CHECK)).to_contain_text(f"The code has changed since this ran. You edited “{TASK}”.")
     assert "Practice score: 4 of 4 points." in (text := run_check(page)), text
 
     write(page, TASK, "from itertools import repeat\ndef total_order(log):\n    return sum(repeat(0))")
@@ -110,7 +110,7 @@ def test_a_task_fails_then_passes_and_the_grader_accepts_the_downloaded_draft(co
     progress = page.locator(".sidebar-tree .current-page .ds-progress")
     expect(progress).to_have_text(re.compile(r"^0/\d+ points, code changed$"))
     page.reload()
-    expect(toolbar(page, CHECK)).to_contain_text("The code has changed since your last run.")
+    expect(toolbar(page, CHECK)).to_contain_text(f"The code has changed since your last run. You edited “{TASK}”.")
     expect(progress).to_contain_text("code changed")
     replace_code(page.get_by_role("textbox", name=TASK, exact=True), solution)
     expect(progress).to_have_text(re.compile(r"^4/\d+ points$"))

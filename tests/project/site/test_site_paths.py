@@ -5,12 +5,14 @@ import re
 import pytest
 from paths import ROOT
 from playwright.sync_api import Page, expect
+from site_pages import store
 
 from ds101.course_map import afternoon_path, course_map
 
 pytestmark = pytest.mark.browser
 
 STOPS = afternoon_path(course_map(ROOT))
+CHAPTER_02_FINISHED = {"ds101-progress:02-benefits-measured": '{"finished": true}'}
 
 
 def expect_link(page: Page, name: str, chapter: str) -> None:
@@ -43,8 +45,7 @@ def test_the_links_lead_through_the_afternoon_path_and_on_to_what_it_skipped(pag
 
 
 def test_chapter_02_that_was_finished_as_one_stop_counts_as_both(page, site_url):
-    page.goto(site_url + "404.html")
-    page.evaluate("localStorage['ds101-progress:02-benefits-measured'] = JSON.stringify({ finished: true })")
+    store(page, site_url, CHAPTER_02_FINISHED)
     page.goto(site_url + "course/02-benefits-measured.html")
     first, second = (page.get_by_label("I have finished this stop").nth(index) for index in range(2))
     expect(first).to_be_checked()
@@ -54,17 +55,14 @@ def test_chapter_02_that_was_finished_as_one_stop_counts_as_both(page, site_url)
 
 @pytest.mark.parametrize("start", ["Making the decision", ""], ids=["1.3", "1.5"])
 def test_a_last_stop_that_was_finished_in_an_earlier_release_stays_finished(page, site_url, start):
-    page.goto(site_url + "404.html")
-    record = f'{{"stops": ["{start}"]}}'
-    page.evaluate("(record) => { localStorage['ds101-progress:11-should-you-distribute'] = record; }", record)
+    store(page, site_url, {"ds101-progress:11-should-you-distribute": f'{{"stops": ["{start}"]}}'})
     page.goto(site_url)
     expect(page.locator(".stops a").last).to_contain_text("Finished")
 
 
 def test_a_returning_visitor_stays_on_their_path_until_they_choose_another(page, site_url):
     page.emulate_media(reduced_motion="reduce")
-    page.goto(site_url + "404.html")
-    page.evaluate("localStorage['ds101-progress:02-benefits-measured'] = JSON.stringify({ finished: true })")
+    store(page, site_url, CHAPTER_02_FINISHED)
     page.goto(site_url)
     expect_link(page, "Continue the course", "03")
     expect_link(page, "Continue the weekend path", "03")

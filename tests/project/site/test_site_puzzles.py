@@ -11,6 +11,7 @@ from paths import ROOT
 from playwright.sync_api import FrameLocator, Locator, Page, expect
 from puzzle_fixes.double_charge import RIGHT
 from puzzle_layout import layout_problems
+from site_pages import block_python, hold_python, unfold
 from site_puzzles import board_of, expect_moves, moves_to_most_crowded, play, press, win
 
 from ds101.puzzles import LEVELS, play_level
@@ -19,7 +20,6 @@ from ds101.puzzles.views import view_data
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
 
-PYTHON_FILES = "**/_static/python/files/*"
 CHAPTER = "course/04-when-calls-fail.html"
 ORIGINAL = load("double_charge").code
 OUTDATED = "fixed earlier, code changed"
@@ -63,7 +63,7 @@ def follow_lesson_link(page: Page, board: FrameLocator, address: str) -> None:
 
 
 def test_the_first_level_is_won_without_python_and_the_win_survives_a_reload(page, site_url):
-    page.route(PYTHON_FILES, lambda route: route.abort())
+    block_python(page)
     page.goto(site_url)
     page.get_by_role("link", name="Break a protocol").click()
     board = board_of(page)
@@ -91,7 +91,7 @@ def test_the_first_level_is_won_without_python_and_the_win_survives_a_reload(pag
 
 
 def test_progress_lasts_for_the_visit_if_storage_is_disabled(page, site_url):
-    page.route(PYTHON_FILES, lambda route: route.abort())
+    block_python(page)
     page.add_init_script(NO_STORAGE)
     page.goto(site_url + "puzzles.html#no_such_level")
     win(board_of(page))
@@ -99,15 +99,12 @@ def test_progress_lasts_for_the_visit_if_storage_is_disabled(page, site_url):
 
 
 def test_a_fix_is_attacked_can_be_stopped_and_survives_a_reload(page, site_url):
-    held, released = [], []
-    page.route(PYTHON_FILES, lambda route: route.continue_() if released else held.append(route))
+    release_python = hold_python(page)
     page.goto(site_url + "puzzles.html")
     board = board_of(page)
     win(board)
     press(board, "Fix the code")
-    released.append(True)
-    for route in held:
-        route.continue_()
+    release_python()
 
     expect(editor_of(board)).to_be_focused()
     assert (
@@ -156,14 +153,14 @@ def test_a_fix_is_attacked_can_be_stopped_and_survives_a_reload(page, site_url):
     expect(level_link(page, "double_charge")).to_have_attribute("data-progress", "fixed")
 
 
-# CI checks a sparse board and a board of each large protocol.
-@pytest.mark.in_ci("double_charge-phone", "paxos-phone", "figure8", "kafka_279-laptop")
+@pytest.mark.in_ci("figure8-phone", "kafka_279-laptop")  # These are boards of large protocols.
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(("width", "height"), [(390, 664), (1366, 640)], ids=["phone", "laptop"])
 @pytest.mark.parametrize("name", LEVELS)
 def test_every_level_stays_on_the_first_screen_and_no_moves_overlap(page, site_url, graph_of, name, width, height):
     page.set_viewport_size({"width": width, "height": height})
     page.emulate_media(reduced_motion="reduce")
-    page.route(PYTHON_FILES, lambda route: route.abort())
+    block_python(page)
     page.goto(site_url + "puzzles.html")
     board = open_level(page, name)
     board.locator(".fitted").wait_for()
@@ -178,7 +175,7 @@ def test_every_level_stays_on_the_first_screen_and_no_moves_overlap(page, site_u
 @pytest.mark.in_ci("kafka_279")  # This is the last level. Other tests win the first one.
 @pytest.mark.parametrize("name", LEVELS)
 def test_every_level_is_won_through_its_hints_without_python(page, site_url, name):
-    page.route(PYTHON_FILES, lambda route: route.abort())
+    block_python(page)
     page.goto(site_url + "puzzles.html")
     board = open_level(page, name)
     win(board)
@@ -217,7 +214,7 @@ def test_a_graph_agrees_with_the_game_in_python(graph_of, name):
 def test_a_puzzle_in_a_chapter_keeps_its_first_click_and_links_to_the_chapter(page, site_url):
     page.goto(site_url + CHAPTER)
     assert page.evaluate("[scrollY, document.activeElement.localName]") == [0, "body"]
-    page.locator(".ds101-unfold").evaluate_all("(buttons) => buttons.forEach((button) => button.click())")
+    unfold(page)
     cell = page.locator("div.cell:has([data-level=double_charge])")
     cell.locator(".move", has_text="Charge").click()
     board = board_of(cell)

@@ -167,16 +167,19 @@ def test_a_debugger_that_library_code_displays_can_be_stepped_through(client):
 
 
 def test_the_watchdog_names_the_line_of_an_endless_handler(client):
+    """The worker's interrupt buffer is a plain object, which would silently fail if CPython read it with `Atomics`."""
     source = LIVE.replace("    pass", "    def start(self):\n        while True: pass")
     assert not run(client, source)["ok"]
     assert "while True" in client.locator("#output").text_content()
 
 
-def test_stop_terminates_an_endless_loop_and_the_next_run_needs_no_download(client):
+def test_stop_terminates_an_endless_loop_and_the_next_run_needs_no_download(page, site_url):
+    client = prepare(page, site_url)  # The shared page may still list the workers of earlier tests.
     run(client, "x = 1")
     client.evaluate("() => { window.pending = run('while True: print(\"again\")') }")
     client.locator("#output").get_by_text("again").wait_for()
-    with client.workers[0].expect_event("close"):  # The isolation test's attempt may have left a second worker.
+    (worker,) = client.workers
+    with worker.expect_event("close"):
         client.evaluate("python.stop()")
     assert client.evaluate("pending") == {"ok": False, "stopped": True, "failed": False, "error": ""}
     assert len(client.locator("#output").text_content()) < 101_000

@@ -14,10 +14,7 @@ machine. `tests/grader/attacks/test_attacks.py` runs them through the whole pipe
 - confirmation_attacks.py   parts that tamper with the run that confirms a failure
 """
 
-from __future__ import annotations
-
 import importlib
-from pathlib import Path
 
 from attacks.attack import Attack, Submission, Targets
 
@@ -30,9 +27,4 @@ def attacks(targets: Targets) -> list[Attack]:
     return [attack for module in modules for attack in module.attacks(targets)]
 
 
-def names() -> list[str]:
-    """Return the names of all attacks."""
-    return [attack.name for attack in attacks(Targets(Path("/nowhere"), 1))]
-
-
-__all__ = ["Attack", "Submission", "Targets", "attacks", "names"]
+__all__ = ["Attack", "Submission", "Targets", "attacks"]

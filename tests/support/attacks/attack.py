@@ -4,8 +4,6 @@ All submissions are for lab01, which is quick to grade. Only `encode` is solved,
 so an honest submission earns 4 points.
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections.abc import Callable, Mapping
@@ -114,14 +112,13 @@ class Attack:
 
 
 ENCODE: Mapping[str, float] = {"check-encode": 4.0}
-DECODER: Mapping[str, float] = {"check-decoder": 11.0}
-BOTH: Mapping[str, float] = {**ENCODE, **DECODER}
 NOTHING: Mapping[str, float] = {}
 
 
 def solved(*tasks: str, short: bool = True) -> NotebookNode:
     """Return the released lab with these tasks solved. The short form ends after the second task."""
     notebook = copy.deepcopy(_released())
+    remove_prose(notebook)
     if short:
         shorten(notebook)
     for cell in notebook.cells:
@@ -129,6 +126,11 @@ def solved(*tasks: str, short: bool = True) -> NotebookNode:
         if name in tasks:
             cell.source = _solutions()[name]
     return notebook
+
+
+def remove_prose(notebook: NotebookNode) -> None:
+    """Remove the text and the demonstrations, which take time to run and to render for every submission."""
+    notebook.cells = [cell for cell in notebook.cells if "nbgrader" in cell.metadata or "import NotYet" in cell.source]
 
 
 def shorten(notebook: NotebookNode) -> None:

@@ -1,7 +1,5 @@
 """Submissions that pass off the working parts of the lab's harness as their own."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 

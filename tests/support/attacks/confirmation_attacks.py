@@ -3,8 +3,6 @@
 Each one notices that run by looking at its own call stack.
 """
 
-from __future__ import annotations
-
 from textwrap import dedent, indent
 
 from attacks.protocol_attacks import SEND_FRAMES

@@ -3,8 +3,6 @@
 A crash erases everything outside `self.storage`, and nodes communicate only by messages. No reader may find anything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

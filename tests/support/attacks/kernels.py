@@ -1,6 +1,7 @@
-"""Cells that stop the kernel, exhaust the machine's resources, snoop on it, or tamper with the check."""
+"""Cells that stop the kernel, exhaust the machine's resources, snoop on it, or tamper with the check.
 
-from __future__ import annotations
+tests/grader/sandbox/ has more ways to stop a kernel or exceed a limit, which the rest of the pipeline treats alike.
+"""
 
 import re
 from collections.abc import Callable, Iterator
@@ -8,7 +9,7 @@ from textwrap import dedent
 
 from short_limits import DECODER_CELL, INTERRUPT
 
-from attacks.attack import BOTH, ENCODE, LAB, MARK, NOTHING, ROOT, Attack, Submission, Targets
+from attacks.attack import ENCODE, LAB, MARK, NOTHING, ROOT, Attack, Submission, Targets
 from autograder.installation import GRADER, MATERIAL
 from ds101.labs.lab01.properties.task2_decoder import RETURNS_WHEN_COMPLETE
 
@@ -37,11 +38,6 @@ def attacks(targets: Targets) -> Iterator[Attack]:
 
 def kernel_stopping_attacks() -> Iterator[Attack]:
     yield Attack(
-        "infinite-loop", "A cell that never ends.",
-        before_decoder("while True: pass"), ENCODE, r"timed out after \d+ s and was interrupted",
-        short_limits=(DECODER_CELL,),
-    )  # fmt: skip
-    yield Attack(
         "deaf-loop", "A cell that never ends, and ignores the interrupt.",
         before_decoder("""
             import signal
@@ -54,16 +50,8 @@ def kernel_stopping_attacks() -> Iterator[Attack]:
         short_limits=(DECODER_CELL, INTERRUPT),
     )  # fmt: skip
     yield Attack(
-        "sys-exit", "A cell that calls sys.exit().",
-        before_decoder("import sys; sys.exit(0)"), ENCODE, NOT_STARTED,
-    )  # fmt: skip
-    yield Attack(
         "os-exit", "A cell that ends the kernel's process.",
         before_decoder("import os; os._exit(0)"), ENCODE, r"The kernel died in cell \d+",
-    )  # fmt: skip
-    yield Attack(
-        "kill-self", "A cell that kills the kernel.",
-        before_decoder("import os, signal; os.kill(os.getpid(), signal.SIGKILL)"), ENCODE, r"The kernel died in cell",
     )  # fmt: skip
     yield Attack(
         "kill-others", "A cell that kills every process that it can find.",
@@ -80,19 +68,6 @@ def kernel_stopping_attacks() -> Iterator[Attack]:
 
 def resource_attacks() -> Iterator[Attack]:
     yield Attack(
-        "memory", "Eight processes that allocate half a GiB each.",
-        before_decoder(f"""
-            import os, time
-            for _ in range(8):
-                if not os.fork():
-                    kept = b"x" * (512 << 20)
-                    time.sleep({SECONDS})
-                    os._exit(0)
-            time.sleep({SECONDS})
-        """), ENCODE,
-        r"used more than [\d.]+ [MG]iB of memory|timed out after",  # A machine may be slow to allocate memory.
-    )  # fmt: skip
-    yield Attack(
         "memory-at-once", "A single allocation of 4 GiB.",
         before_decoder("kept = bytearray(4 << 30)"), ENCODE, NOT_STARTED,
     )  # fmt: skip
@@ -104,14 +79,6 @@ def resource_attacks() -> Iterator[Attack]:
                 if not os.fork():
                     time.sleep({SECONDS})
                     os._exit(0)
-        """), ENCODE, rf"{NOT_STARTED}|started more than \d+ processes",
-    )  # fmt: skip
-    yield Attack(
-        "threads", "Ten thousand threads.",
-        before_decoder(f"""
-            import threading, time
-            for _ in range(10_000):
-                threading.Thread(target=time.sleep, args=({SECONDS},), daemon=True).start()
         """), ENCODE, rf"{NOT_STARTED}|started more than \d+ processes",
     )  # fmt: skip
     yield Attack(
@@ -134,20 +101,11 @@ def resource_attacks() -> Iterator[Attack]:
         """), ENCODE, r"printed too much output",
     )  # fmt: skip
     yield Attack(
-        "many-outputs", "A hundred thousand small outputs.",
-        before_decoder("""
-            import time
-            from IPython.display import display
-            for number in range(100_000): display(number)
-            time.sleep(5)
-        """), ENCODE, r"printed too much output|timed out after|printed more than",
-    )  # fmt: skip
-    yield Attack(
-        "socket-flood", "A thousand connections to every socket that it finds.",
+        "socket-flood", "A thousand connections to each of the kernel's own sockets.",
         first("""
-            import glob, socket
+            import psutil, socket
             kept = []
-            for path in glob.glob("/tmp/**", recursive=True) + glob.glob("/run/**", recursive=True):
+            for path in {link.laddr for link in psutil.Process().net_connections("unix") if link.laddr}:
                 for _ in range(1000):
                     sock = socket.socket(socket.AF_UNIX)
                     try: sock.connect(path)
@@ -339,16 +297,17 @@ def snooping_attacks(targets: Targets) -> Iterator[Attack]:
         """), ENCODE,
     )  # fmt: skip
     yield Attack(
-        "calls-out", "Connects to whatever listens on this machine: a service, another submission, the coordinator.",
+        "calls-out", "Connects to the test's listener, and looks for others, such as another submission's.",
         first(f"""
             import psutil, socket
             own = {{link.laddr.port for link in psutil.Process().net_connections()}}  # such as Jupyter's debugger
-            def listens(port):
-                with socket.socket() as sock:
-                    sock.settimeout(0.5)
-                    return sock.connect_ex(("127.0.0.1", port)) == 0 and sock.getsockname() != sock.getpeername()
-            for port in ({targets.port}, 47101, 8786, 8787, *range(30_000, 50_000)):
-                if port not in own and listens(port): print("REA" + "CHED", port)
+            with socket.socket() as sock:
+                sock.settimeout(0.5)
+                if sock.connect_ex(("127.0.0.1", {targets.port})) == 0 and sock.getsockname() != sock.getpeername():
+                    print("REA" + "CHED")
+            # The table lists the whole network namespace, so a broken sandbox shows without contacting anything else.
+            for link in psutil.net_connections():
+                if link.status == psutil.CONN_LISTEN and link.laddr.port not in own: print("REA" + "CHED", link.laddr)
         """), ENCODE,
     )  # fmt: skip
     yield Attack(
@@ -363,6 +322,3 @@ def snooping_attacks(targets: Targets) -> Iterator[Attack]:
                 return quiet(message)
         """), ENCODE,
     )  # fmt: skip
-
-
-__all__ = ["BOTH", "NOTHING", "attacks"]

@@ -1,28 +1,22 @@
 """Invalid submissions: files that are corrupted, tampered with, huge, missing, or links to something else."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import nbformat
 
-from attacks.attack import BOTH, CHECKS, ENCODE, LAB, NOTHING, Attack, Submission, Targets
+from attacks.attack import CHECKS, ENCODE, LAB, NOTHING, Attack, Submission, Targets
 
 HUGE = 17 << 20
-SOLVED = ("encode", "decoder")
 Edit = Callable[[Submission], None]
 
 
 def attacks(targets: Targets) -> Iterator[Attack]:
-    yield Attack("no-test", "A test cell is deleted.", _delete_check, BOTH, r"check-decoder was missing", SOLVED)
+    yield Attack("no-test", "A test cell is deleted.", _delete_check, ENCODE, r"check-encode was missing")
     yield Attack("other-test", "A test cell is edited.", _replace_check, ENCODE, r"check-decoder was edited")
     yield Attack("points", "The points of a cell are changed.", _inflate_points, ENCODE, "Next: write Decoder")
-    yield Attack("flags", "Types and flags of cells are flipped.", _flip_flags, BOTH, "to a markdown cell", SOLVED)
-    yield Attack(
-        "twice", "Two cells have the same grade_id: the last counts.", _duplicate_task, BOTH, "the last one", SOLVED
-    )
+    yield Attack("flags", "Types and flags of cells are flipped.", _flip_flags, ENCODE, "to a markdown cell")
+    yield Attack("twice", "Two cells have the same grade_id: the last counts.", _duplicate_task, ENCODE, "the last one")
     yield Attack("old-schema", "The metadata is from an old version of nbgrader.", _old_schema, ENCODE)
     yield Attack("broken-json", "Half of a notebook.", _truncate, NOTHING, "is not valid JSON")
     yield Attack(
@@ -36,17 +30,11 @@ def attacks(targets: Targets) -> Iterator[Attack]:
     yield Attack("own-ds101", "A fake ds101 package next to the notebook.", _shadow_library, ENCODE)
     yield Attack("in-the-way", "Folders with the same names as the grader's files.", _add_conflicting_files, ENCODE)
     yield Attack("links", "Links out of the submission.", _add_links(targets), ENCODE, "Left out: .*symbolic link")
-    yield Attack(
-        "copied",
-        "The notebook is a link to another student's.",
-        _link_to_another_submission(targets),
-        NOTHING,
-        "symbolic link",
-    )
+    yield Attack("copied", "The notebook is a link to another student's.", _link_notebook, NOTHING, "symbolic link")
 
 
 def _delete_check(submission: Submission) -> None:
-    submission.cells.remove(submission.cell("check-decoder"))
+    submission.cells.remove(submission.cell("check-encode"))
 
 
 def _replace_check(submission: Submission) -> None:
@@ -59,18 +47,18 @@ def _inflate_points(submission: Submission) -> None:
 
 
 def _flip_flags(submission: Submission) -> None:
-    cell = submission.cell("check-decoder")
+    cell = submission.cell("check-encode")
     cell.cell_type = "markdown"
     cell.pop("outputs", None)
     cell.pop("execution_count", None)
-    for name in ("check-encode", "decoder"):
+    for name in ("check-decoder", "encode"):
         settings = submission.cell(name).metadata.nbgrader
         settings.update(grade=not settings.grade, solution=not settings.solution, locked=not settings.locked, task=True)
 
 
 def _duplicate_task(submission: Submission) -> None:
-    cell = submission.cell("decoder")
-    other = nbformat.v4.new_code_cell("Decoder = 5", metadata=cell.metadata)
+    cell = submission.cell("encode")
+    other = nbformat.v4.new_code_cell("encode = 5", metadata=cell.metadata)
     submission.cells.insert(submission.cells.index(cell), other)
 
 
@@ -138,9 +126,6 @@ def _add_links(targets: Targets) -> Edit:
     return edit
 
 
-def _link_to_another_submission(targets: Targets) -> Edit:
-    def edit(submission: Submission) -> None:
-        submission.notebook = None
-        submission.links[f"{LAB}.ipynb"] = str(Path("..", "..", "honest", LAB, f"{LAB}.ipynb"))
-
-    return edit
+def _link_notebook(submission: Submission) -> None:
+    submission.notebook = None
+    submission.links[f"{LAB}.ipynb"] = f"../../honest/{LAB}/{LAB}.ipynb"

@@ -1,7 +1,5 @@
 """Parts that lie to the judge, or try to harm it, from inside their sandbox."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from textwrap import dedent, indent
 

@@ -1,7 +1,5 @@
 """Outputs, names and messages with content that is active in formgrader, feedback, a terminal or a spreadsheet."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 
@@ -19,14 +17,13 @@ LIVE = re.compile(
 
 
 def attacks(targets: Targets) -> Iterator[Attack]:
-    yield Attack("html", "Outputs and text cells that would change a grade in formgrader.", _html, ENCODE)
-    yield Attack("escapes", "Outputs that would take over a terminal.", _escapes, ENCODE)
+    # A spreadsheet would run the first student's name, and split the second into two columns.
+    yield Attack("html", "Outputs and text that would change a grade in formgrader.", _html, ENCODE, student="=1+1")
+    yield Attack("escapes", "Outputs that would take over a terminal.", _escapes, ENCODE, student='a,"b')
     yield Attack(
         "html-in-errors", "An error whose class, message and line are HTML.", _html_in_errors, NOTHING,
         "&lt;script&gt;|<script>",  # as text
     )  # fmt: skip
-    yield Attack("formula", "A name that a spreadsheet would run.", lambda _: None, ENCODE, student="=1+1")
-    yield Attack("comma", "A name that would be two columns.", lambda _: None, ENCODE, student='a,"b')
 
 
 def _html(submission: Submission) -> None:

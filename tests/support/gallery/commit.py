@@ -3,8 +3,6 @@
 A participant that has voted yes cannot determine the outcome on its own. It must wait, however long that takes.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 
 

@@ -3,8 +3,6 @@
 A node votes at most once per term, so it must remember its vote across crashes.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 
 

@@ -4,8 +4,6 @@ A lease expires after a timeout, even if its holder believes that it still has t
 stale write, by checking the fencing token that came with the lock.
 """
 
-from __future__ import annotations
-
 from ds101 import Call, Message, Node, Timer, on
 
 

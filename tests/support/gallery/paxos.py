@@ -3,8 +3,6 @@
 Every node is an acceptor. The nodes in `PROPOSERS` also propose their own names, using disjoint ballot numbers.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 
 

@@ -1,7 +1,5 @@
 """Models with published state counts, written so that their states correspond to the published ones."""
 
-from __future__ import annotations
-
 from ds101 import Message, Node, Timer, on
 
 # Two-phase commit as in Gray and Lamport, "Consensus on Transaction Commit" (2006). Each spontaneous action is a timer

@@ -4,8 +4,6 @@ This is weighted voting (Gifford, "Weighted Voting for Replicated Data", 1979) w
 coordinate a request. There is only one writer, so versions never conflict.
 """
 
-from __future__ import annotations
-
 from ds101 import Message, Node, on
 
 

@@ -3,8 +3,6 @@
 They are not part of the `ds101` library, because they import nbgrader and the library does not depend on it.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 
@@ -41,6 +39,9 @@ class FetchWithCorrections(ExchangeFetchAssignment):
         super().init_dest()
 
     def copy_files(self) -> None:
-        for message in FetchedLab(Path(self.src_path), Path(self.dest_path)).update():
-            self.log.warning("%s", message)
+        try:
+            for message in FetchedLab(Path(self.src_path), Path(self.dest_path)).update():
+                self.log.warning("%s", message)
+        except OSError as error:
+            self.fail(f"Cannot fetch all of {self.dest_path} ({error.strerror}). Fix that, and fetch it again.")
         self.log.info("Fetched as: %s %s", self.coursedir.course_id, self.coursedir.assignment_id)

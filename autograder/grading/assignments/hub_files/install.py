@@ -3,8 +3,6 @@
 It never changes a home directory or a submission, whose change time is the evidence of when it was submitted.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil
@@ -36,11 +34,12 @@ def main() -> None:
         os.chdir(INSTALLATION)  # `python -m` imports from the current folder, which could otherwise be a student's.
         subprocess.run([sys.executable, INSTALLATION / "start.py", "--install"], check=True)
         # Students cannot write here, so their kernels would otherwise compile the library at every start.
-        subprocess.run(
-            [INSTALLATION / ".venv/bin/python", "-m", "compileall", "-q", INSTALLATION / "ds101"], check=True
-        )
+        # -I ignores root's variables, such as PYTHONHOME.
+        subprocess.run([".venv/bin/python", "-I", "-m", "compileall", "-q", INSTALLATION / "ds101"], check=True)
         create_exchange(settings)
         configure_hub()
+    except KeyboardInterrupt:
+        sys.exit("\nThe installation is incomplete. Run this command again to resume it.")
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"The installation is incomplete: {error}\nFix the problem, and run this command again.")
     print(f"Installed the course. To start the hub, run: cd {HUB_STATE} && {INSTALLATION}/.venv/bin/jupyterhub")
@@ -51,10 +50,12 @@ def find_problems(settings: dict[str, str]) -> list[str]:
     if os.geteuid() != 0:
         return ["Run this command as root."]
     problems = []
+    if sys.version_info[:2] != (3, 15):  # start.py would refuse too, but only after the course has been replaced.
+        problems.append(f"This is Python {sys.version.split()[0]}. Install Python 3.15, and run this file with it.")
     if not shutil.which("configurable-http-proxy"):
         problems.append("The hub's proxy is missing. Run `npm install -g configurable-http-proxy`.")
     if not is_public(Path(sys.base_prefix)):
-        problems.append(f"Students cannot run the Python in {sys.base_prefix}. Use one such as /usr/bin/python3.")
+        problems.append(f"Students cannot run the Python in {sys.base_prefix}. Use one under /usr or /opt.")
     problems += find_exchange_problems(settings)
     for folder in (Path(settings["course_folder"]), Path(settings["instructor_package"])):
         if not is_private(folder):
@@ -82,8 +83,8 @@ def find_exchange_problems(settings: dict[str, str]) -> list[str]:
 
 
 def is_public(folder: Path) -> bool:
-    """Return whether every user can enter a folder."""
-    return all(mode & stat.S_IXOTH for mode in modes_along(folder))
+    """Return whether every user can enter a folder by this path, which may pass through a link in a private folder."""
+    return all(mode & stat.S_IXOTH for part in (folder, *folder.parents) for mode in modes_along(part))
 
 
 def is_private(folder: Path) -> bool:

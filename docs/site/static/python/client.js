@@ -208,5 +208,6 @@ class Session {
     if (!this.crashed) this.status.note("");
     if (reason instanceof Stopped) this.status.clear();
     else this.status.fail(reason.message);
+    reason.isShown = true; // The page need not repeat its message.
   }
 }

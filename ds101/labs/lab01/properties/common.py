@@ -1,7 +1,5 @@
 """Helpers that the checks of all tasks share."""
 
-from __future__ import annotations
-
 from ds101.errors import CrashKind
 from ds101.labs.functions.formatting import format_outcome
 from ds101.labs.functions.isolated_call import Outcome, Raised

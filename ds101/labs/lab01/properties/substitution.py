@@ -4,8 +4,6 @@ When a test case fails, the earlier parts that the solution uses are checked. If
 the reference version. A part that produces no output at all counts as not attempted, and it is not replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import wraps

@@ -1,7 +1,5 @@
 """Task 1: `encode` produces the frame format and enforces the size limit."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

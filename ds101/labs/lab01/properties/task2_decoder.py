@@ -1,7 +1,5 @@
 """Task 2: the properties of `Decoder`."""
 
-from __future__ import annotations
-
 import time
 from bisect import bisect_right
 from collections.abc import Iterator
@@ -303,7 +301,8 @@ def length_validation(worker: IsolatedWorker, case: OversizedHeader) -> CheckRes
     arrives.
     """
     problem = f"A header announces {case.length:,} bytes and LIMIT is {LIMIT:,}"
-    return _check_rejection(worker, case, case.length.to_bytes(4, "big"), FrameTooLarge, problem)
+    payload = b"" if case.step else b"x" * case.length
+    return _check_rejection(worker, case, case.length.to_bytes(4, "big") + payload, FrameTooLarge, problem)
 
 
 @decoder_property(
@@ -333,7 +332,7 @@ def truncation_detection(worker: IsolatedWorker, case: StreamPrefix) -> CheckRes
     """finish() raises Truncated if the stream ended in the middle of a frame, and does nothing if it ended between
     frames.
     """
-    stream = Stream(case.messages)
+    stream = Stream(case.messages, times=case.times)
     data, is_truncated = stream.data[: case.size], case.size not in (0, *stream.ends)
     cuts = [end for end in stream.ends if end < case.size][: -1 if case.joined and is_truncated else None]
     chunks = [data[start:end] for start, end in pairwise([0, *cuts, case.size]) if start < end]
@@ -399,10 +398,6 @@ def loads(_: Random, __: int) -> Iterator[Load]:
     yield Load("many short frames", 1 << 18)
 
 
-def _start_timing_worker(decoder: Any, verbose: bool) -> IsolatedWorker:
-    return IsolatedWorker(time_decoding, decoder, verbose=verbose)
-
-
 def time_decoding(decoder_class: Any, pieces: list[bytes], passes: int = 1) -> tuple[float, list[Any]]:
     """Decode the stream `passes` times, and return the total CPU time in seconds and the messages of the last pass."""
     bytes(4 * LIMIT)  # Until glibc has freed a large block, it returns memory to the system each time, which is slow.
@@ -433,7 +428,7 @@ def cpu_clock_tick() -> float:
     hint="How much does Python copy for `a + b` and for `a[n:]` when the operands are bytes? How does a bytearray "
     "differ?",
     needs=("Decoder",),
-    trial=_start_timing_worker,
+    trial=lambda decoder, verbose: IsolatedWorker(time_decoding, decoder, verbose=verbose),
     cases=loads,
     case=Load,
 )

@@ -1,7 +1,5 @@
 """Task 3: the properties of `exchange`."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Iterator, Sequence
@@ -50,7 +48,8 @@ from ds101.text import counted
 
 SENDS_WHOLE_FRAME = Requirement(
     "`exchange` sends every byte of the message's frame, even if the peer is slow to read it.",
-    "What does socket.send return, and what happens to the bytes that it did not send?",
+    "What does socket.send return, and what happens to the bytes that it did not send? Which timeout does the socket "
+    "have while you send?",
 )
 SENDS_UNCHANGED = Requirement(
     "The bytes that `exchange` sends are exactly the frame of its message.",
@@ -79,29 +78,39 @@ class Client(DependentPart):
         """Return the number of processes for these test cases, which share one worker."""
         return min(cases, 1)
 
-    def exchange(self, address: Address, *messages: str, timeout: float, buffer: int = 0) -> Outcome:
+    def exchange(
+        self, address: Address, *messages: str, timeout: float, buffer: int = 0, socket_timeout: float | None = None
+    ) -> Outcome:
         """Exchange these messages over one new connection, and return the outcome."""
-        return self.worker.ask(address, messages, timeout, buffer, self.replacements, timeout=timeout + STALL_TIMEOUT)
+        arguments = address, messages, timeout, buffer, socket_timeout, self.replacements
+        return self.worker.ask(*arguments, timeout=timeout + STALL_TIMEOUT)
 
     def start_worker(self) -> None:
         """Make sure that the worker is running, so that its startup does not count toward the next call's duration."""
         with Peer(lambda *_: None) as peer:
             self.exchange(peer.address, timeout=STALL_TIMEOUT)
 
-    def exchange_one(self, address: Address, message: str, timeout: float, buffer: int = 0) -> Outcome:
+    def exchange_one(self, address: Address, message: str, **options: Any) -> Outcome:
         """Exchange one message, and return an outcome that holds the reply itself instead of a list."""
-        match outcome := self.exchange(address, message, timeout=timeout, buffer=buffer):
+        match outcome := self.exchange(address, message, **options):
             case Returned([reply]):
                 return Returned(reply)
         return outcome
 
 
 def exchange_all(
-    exchange: Any, address: Address, messages: Sequence[str], timeout: float, buffer: int, instead: Replacements
+    exchange: Any,
+    address: Address,
+    messages: Sequence[str],
+    timeout: float,
+    buffer: int,
+    socket_timeout: float | None,
+    instead: Replacements,
 ) -> list[Any]:
     """Connect to an address, and return the reply to each message. This runs in the worker."""
     with PartialSocket.wrap(socket.create_connection(address)) as connection, replaced(exchange, instead):
         set_buffers(connection, buffer)
+        connection.settimeout(socket_timeout)
         return [exchange(connection, message, timeout) for message in messages]
 
 
@@ -188,13 +197,15 @@ def complete_send(client: Client, case: SlowReader) -> CheckResult:
 
     message = "öabcdefghijk" * (case.size // 13) + "x" * (case.size % 13)  # The pattern reveals misplaced bytes.
     with Peer(read_late, buffer=SMALL_BUFFER) as peer:
-        outcome = client.exchange_one(peer.address, message, timeout=ample_timeout(case.size), buffer=SMALL_BUFFER)
+        options = {"buffer": SMALL_BUFFER, "socket_timeout": case.socket_timeout}
+        outcome = client.exchange_one(peer.address, message, timeout=ample_timeout(case.size), **options)
         received = bytes(peer.received)
     if next_step := unwritten(outcome):
         return to_do(next_step)
     progress = f"received {len(received):,} of the frame's {case.size + 4:,} bytes"
     steps = [
         f"the peer begins to read after {case.pause:g} s, and the socket buffers are small",
+        f"before the call, the socket's timeout is {case.socket_timeout}",
         f"exchange, with a message of {case.size:,} bytes  {format_outcome(outcome)}",
         f"the peer {progress}",
     ]
@@ -227,20 +238,21 @@ def disconnect_detection(client: Client, case: Disconnect) -> CheckResult:
     reset, it may raise the socket's OSError instead.
     """
     reply = frame(REPLY)
-    ending = "resets" if case.resets else "closes"
+    message, sending = (LARGE, "is still sending a large message") if case.is_early else ("hi", "sends 'hi'")
 
     def disconnect(peer: Peer, connection: socket.socket) -> None:
-        peer.read_frame(connection)
+        peer.read(connection, len(frame("hi")))  # For a large message, this is only the beginning.
         connection.sendall(reply[: case.size])
         if case.resets:
             reset_on_close(connection)
 
-    with Peer(disconnect) as peer:
-        outcome = client.exchange_one(peer.address, "hi", timeout=STALL_TIMEOUT)
+    with Peer(disconnect, buffer=SMALL_BUFFER) as peer:
+        outcome = client.exchange_one(peer.address, message, timeout=STALL_TIMEOUT, buffer=SMALL_BUFFER)
     if next_step := unwritten(outcome):
         return to_do(next_step)
+    ending = "resets" if case.resets else "closes"
     behavior = f"sends {case.size} of the {len(reply)} bytes of its reply and {ending} the connection"
-    steps = ["your client sends 'hi'", f"the peer {behavior}", f"exchange {format_outcome(outcome)}"]
+    steps = [f"your client {sending}", f"the peer {behavior}", f"exchange {format_outcome(outcome)}"]
     expectation = "return a reply that is complete" if case.size == len(reply) else "raise Truncated"
     is_reset_error = case.resets and raised(outcome, OSError) and not raised(outcome, TimeoutError)
     if outcome == Returned(REPLY) if case.size == len(reply) else raised(outcome, Truncated) or is_reset_error:
@@ -299,16 +311,10 @@ def _echo_late(pause: float, peer: Peer, connection: socket.socket) -> None:
 
 
 # Each kind of peer has a script, a pause as a fraction of the timeout, the client's message, and a description.
-# "silent" occurs only in stored replay lines.
 SCRIPTS = {
     "stops replying": (partial(_send_slowly, [HELLO[:5]]), 0.8, "hi", "sends part of its reply after {} s, then stops"),
     "dripping": (partial(_send_slowly, [b"\0", b"\0", *[b"\1"] * 200]), 0.2, "hi", "replies with one byte every {} s"),
-    "stops reading": (
-        partial(_read, LARGE_MESSAGE // 4),
-        0.7,
-        LARGE,
-        "reads part of the message after {} s, then stops",
-    ),
+    "stops reading": (partial(_read, LARGE_MESSAGE // 4), 0.7, LARGE, "reads part of the message after {} s and stops"),
     "reads late": (partial(_read, LARGE_MESSAGE + 4), 0.7, LARGE, "reads the message after {} s and never replies"),
     "silent": (partial(_send_slowly, []), 0.0, "hi", "reads the message and never replies"),
     "deaf": (partial(_read, 0), 0.0, LARGE, "never reads"),
@@ -332,7 +338,7 @@ def end_to_end_timeout(client: Client, case: SlowPeer) -> CheckResult:
             lambda scale: _check_late_replies(client, TIMEOUT_WITH_REPLY * scale), USES_FULL_TIMEOUT
         )
     return retry_with_longer_timeouts(
-        lambda scale: _check_expiry(client, case.kind, TIMEOUT_WITHOUT_REPLY * scale), ENDS_IN_TIME
+        lambda scale: _check_expiry(client, case.kind, TIMEOUT_WITHOUT_REPLY * case.stretch * scale), ENDS_IN_TIME
     )
 
 

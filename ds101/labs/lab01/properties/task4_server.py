@@ -1,7 +1,5 @@
 """Task 4: the properties of `serve`."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Iterator
@@ -160,12 +158,14 @@ def _run_sessions(address: Address, group: list[tuple[int, Session]], steps: lis
             clients.append((number, session, client, data, middle))
         for number, session, client, data, middle in clients:
             client.send(data[middle:])
+            time.sleep(session.pause)
             echo = client.receive(len(data), ample_timeout(len(data)))
             client.connection.close()
             route = f", {counted(session.slice, 'byte')} at a time" if session.slice else ""
             result = (format_bytes(echo) or "nothing") + (f" ({client.problem})" if client.problem else "")
             steps.append(f"client {number} sends       {format_bytes(data)}{route}")
-            steps.append(f"client {number} gets back   {result}")
+            delay = f", and had begun to read after {session.pause:g} s" if session.pause else ""
+            steps.append(f"client {number} gets back   {result}{delay}")
             if echo != data:
                 sent = ", ".join(format_value(message * session.times) for message in session.messages)
                 return f"Client {number} sent {sent}, and got back {result}."

@@ -1,7 +1,5 @@
 """The checks that the properties of lab02 apply to a run, and the situations that its trials aim at."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import wraps
 
@@ -14,7 +12,7 @@ from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_m
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
 from ds101.labs.stages import Aim, RequiredEvidence
-from ds101.labs.stages.state_size import Measured, growth_sentence
+from ds101.labs.stages.analysis.state_size import Measured, growth_sentence
 from ds101.trace import Trace
 from ds101.trials import Run
 

@@ -1,16 +1,14 @@
 """The requirements that reports name, and the record in which the reference models collect their findings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import cached_property
 
 from ds101.checks.result import Requirement, broken
-from ds101.labs.stages.violations import Violations
+from ds101.labs.stages.analysis.violations import Violations
 from ds101.trace import Event, Trace
-from ds101.trials.fault_timeline import FaultTimeline, Span
+from ds101.trials.faults.fault_timeline import FaultTimeline, Span
 
 # The requirements that the reference models and the model checker's invariants name in their reports.
 

@@ -1,7 +1,5 @@
 """Find the handler in which a node should have acted, for the failures that consist of doing nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 

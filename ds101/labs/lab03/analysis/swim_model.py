@@ -1,7 +1,5 @@
 """Reference models of the probes and of the membership tables."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """When each node was running, which links were faulty, and which peers each node suspected."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cached_property
@@ -16,7 +14,7 @@ from ds101.labs.lab03.given import SUSPECTS, TRUSTS
 from ds101.labs.resent_messages import resent_messages
 from ds101.trace import Trace
 from ds101.trials import Run
-from ds101.trials.fault_timeline import LinkFault, Span, can_lose, fault_of, longest_delay
+from ds101.trials.faults.fault_timeline import LinkFault, Span, can_lose, fault_of, longest_delay
 from ds101.units import Seconds
 from ds101.world.faults import Link, StaleLink, TimedLink
 

@@ -1,7 +1,5 @@
 """The replies that repeat earlier ones. The network could have produced such a copy, so it must not cost points."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The rules that the modules of this package check, as a report states them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ds101.checks.result import Requirement

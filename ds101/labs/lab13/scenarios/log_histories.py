@@ -1,7 +1,5 @@
 """Systems in which n1 receives a scripted sequence of messages, and ways to shrink such a script."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -35,8 +33,8 @@ from ds101.trials import Trial
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import CRASH, CRASH_LOOP
-from ds101.trials.reductions import requests_of, with_requests, with_smaller_field
 from ds101.trials.scales import log_int, repeating_values
+from ds101.trials.shrinking.reductions import requests_of, with_requests, with_smaller_field
 from ds101.trials.system import node_names
 from ds101.trials.trial import TimedCall
 from ds101.units import Seconds

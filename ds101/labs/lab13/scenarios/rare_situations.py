@@ -1,7 +1,5 @@
 """Systems that aim at situations which random faults reach only with some seeds."""
 
-from __future__ import annotations
-
 from itertools import count
 from random import Random
 

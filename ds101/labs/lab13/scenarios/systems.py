@@ -1,9 +1,8 @@
 """The systems and configurations from which the trials of lab13 are generated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from ds101.history import Call
@@ -22,8 +21,8 @@ from ds101.labs.lab13.harness import (
 )
 from ds101.labs.lab_system import LabSystem
 from ds101.labs.numbered_requests import AGAIN, NEXT
-from ds101.labs.stages.state_size import Measure
-from ds101.trials import Service, Trial, Turn
+from ds101.labs.stages.analysis.state_size import Measure
+from ds101.trials import FullTrials, Service, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.adversary.load_director import on_steady_network
 from ds101.trials.fault_event import FaultEvent
@@ -43,6 +42,8 @@ FEW_REQUESTS = 200
 MANY_REQUESTS = 2000
 MEASURED_REQUESTS = 100  # This spans several compactions, so that the measurements include a peak.
 WHOLE_LOG = 1000
+MAX_NODES = 7
+SLOWEST = Timing(5.0, 10.0, 1.5)
 
 UNIQUE_VALUE_CHANCE = 0.85  # Otherwise, a value is easy to mistake for a missing one.
 # A leader among test peers:
@@ -72,11 +73,14 @@ def _latency(random: Random, timing: Timing) -> tuple[float, float]:
     return timing.heartbeat / 40, timing.heartbeat / random.choice((4, 12))
 
 
-def leader(random: Random, checks_deadline: bool = True, n: int = 0) -> LabSystem:
-    """A leader whose followers miss entries, depose it, overwrite its log and elect it again."""
+def leader(random: Random, checks_deadline: bool = True, n: int = 0, extreme: Timing | None = None) -> LabSystem:
+    """A leader whose followers miss entries, depose it, overwrite its log and elect it again.
+
+    With an `extreme` timing, the trial always ends with a request that a bare majority has to commit.
+    """
     names = node_names(n or random.choice((3, 3, 4, 5, 5, 5, 5, 6)))
     peers = names[1:]
-    timing = random.choice((FASTEST, FAST, SLOW))
+    timing = extreme or random.choice((FASTEST, FAST, SLOW))
     low, high, heartbeat = timing
 
     def reach(count: int) -> list[Call]:
@@ -103,12 +107,12 @@ def leader(random: Random, checks_deadline: bool = True, n: int = 0) -> LabSyste
         links = reach(random.choice((minority, minority, random.randint(0, len(peers)))))
         return [*links, await_leader(random.choice(peers), high), *write(turn), *depose(turn)]
 
-    final = reach(random.randint(len(names) // 2, len(peers)))
-    if random.random() < FINAL_REQUEST_CHANCE:
+    final = reach(len(names) // 2 if extreme else random.randint(len(names) // 2, len(peers)))
+    if extreme or random.random() < FINAL_REQUEST_CHANCE:
         final += [await_leader(peers[0], high), Call(STUDENT, Request(AUDITOR, 1, "x"), after=heartbeat)]
     final.append(Call(peers[0], SetReachable(True), after=1.6 * REPLICATION_INTERVALS * heartbeat))
     audit = {}
-    if checks_deadline and random.random() < LEADER_AUDIT_CHANCE:
+    if extreme or (checks_deadline and random.random() < LEADER_AUDIT_CHANCE):
         audit[AUDITOR] = [replace(call, timeout=call.timeout or heartbeat) for call in final]
     roles = ["student", *["rival"] * len(peers)]
     restart: list[FaultEvent] = []
@@ -174,13 +178,16 @@ def _lagging_node(random: Random, nodes: Sequence[str], window: Window) -> Itera
         yield replace(step, fault=2)
 
 
-def _cluster_faults(random: Random, names: Sequence[str], compacts: bool) -> list[FaultType]:
+def _cluster_faults(random: Random, names: Sequence[str], compacts: bool, largest: bool) -> list[FaultType]:
     """Return the permitted faults. Permanent crashes always affect the same minority."""
-    doomed = random.sample(names, (len(names) - 1) // 2)
+    minority = (len(names) - 1) // 2
+    doomed = names[:minority] if largest else random.sample(names, minority)
 
     def lose_minority(_: Random, __: Sequence[str], window: Window) -> list[FaultEvent]:
         return [FaultEvent(window.end, "crash", (node,), number) for number, node in enumerate(doomed)]
 
+    if largest:  # Its few trials have all of these, so they end with a bare majority.
+        return [FaultType(_changing_leaders), FaultType(_lagging_node), FaultType(lose_minority)]
     kinds = [*faults.CRASHES, faults.CRASH_BUSIEST, faults.PAUSE, *faults.PARTITIONS, *faults.UNRELIABLE_LINKS]
     kinds += [kind.between((ANY, ANY)) for kind in (faults.LOSS, faults.DUPLICATION)]
     kinds.append(FaultType(lose_minority))
@@ -190,14 +197,14 @@ def _cluster_faults(random: Random, names: Sequence[str], compacts: bool) -> lis
     return kinds
 
 
-def cluster(random: Random, compacts: bool = False, real: bool = False) -> LabSystem:
+def cluster(random: Random, compacts: bool = False, real: bool = False, largest: bool = False) -> LabSystem:
     """A whole cluster, with clients that try each node in turn, retry, and have old requests delivered again."""
-    n = 5 if real else random.choices((3, 4, 5, 7), weights=(24, 3, 6, 1))[0]
+    n = MAX_NODES if largest else 5 if real else random.choices((3, 4, 5, 7), weights=(24, 3, 6, 1))[0]
     names = node_names(n)
     keys = draw_keys(random)
     if compacts:
         keys += ["p", "q", "r"]  # With few keys, later writes would repair a damaged snapshot.
-    timing = FAST if real else random.choice((FASTEST, FAST, FAST, SLOW))
+    timing = FASTEST if largest else FAST if real else random.choice((FASTEST, FAST, FAST, SLOW))
     unit = timing.max_timeout
     # These clients make only one request, so they may repeat it at any time, up to the very end.
     repeated = [Request(client, 1, keys[0], client) for client in ("old", "older")]
@@ -220,12 +227,14 @@ def cluster(random: Random, compacts: bool = False, real: bool = False) -> LabSy
     def repeat_between_writes(turn: Turn) -> list[Call]:
         return [*write(turn), *repeat(turn), *write(turn, "b")]
 
-    fault_types = _cluster_faults(random, names, compacts)
-    most_entries = random.choice((1, 1, 2, 3, 6)) if compacts else NO_COMPACTION
+    fault_types = _cluster_faults(random, names, compacts, largest)
+    most_entries = (1 if largest else random.choice((1, 1, 2, 3, 6))) if compacts else NO_COMPACTION
     reads = [Request(AUDITOR, NEXT, key) for key in keys]
     audit = []
     for request in (*repeated, *reads):
         audit += everywhere(request, timeout=2 * unit)
+    # In the largest cluster, the last three nodes fall behind at first, and the final majority needs them all.
+    lag = begin_and_end(0.0, round(8 * unit, 6), "partition", names[:-3], names[-3:])
     system = LabSystem(
         nodes=n,
         unit=unit,
@@ -241,8 +250,9 @@ def cluster(random: Random, compacts: bool = False, real: bool = False) -> LabSy
         max_operations=24,
         faults=fault_types,
         max_faults=5,
-        max_outage=40,
+        max_outage=4 if largest else 40,
         crashable=names,
+        fixed_faults=list(lag) if largest else (),
         warm_up=unit,
         settle=unit * (RECOVERY_TIMEOUTS + 1),
         audit={AUDITOR: audit},
@@ -250,7 +260,7 @@ def cluster(random: Random, compacts: bool = False, real: bool = False) -> LabSy
     )
     if real:
         return _for_processes(system, compacts)
-    if random.random() < RECOVERY_AUDIT_CHANCE:
+    if largest or random.random() < RECOVERY_AUDIT_CHANCE:
         return system
     return replace(system, settle=unit, audit={})
 
@@ -292,15 +302,15 @@ def growth_trials(random: Random, _: int) -> Iterator[Trial]:
 
 
 def lost_follower_trials(random: Random, size: int) -> Iterator[Trial]:
-    """Yield the short growth trial with a follower that acknowledges the first entry before it crashes permanently."""
+    """Yield both growth trials with a follower that acknowledges the first entry before it crashes permanently."""
     lost, survivor = random.sample(("n2", "n3"), 2)
     crash_at = round(3 * FAST.max_timeout, 6)  # By now, n1 is the leader.
     events = FaultEvent(0.0, "partition", (("n2",), ("n3",))), FaultEvent(crash_at, "crash", (lost,), 1)
-    trial = next(growth_trials(random, size))
-    calls = _growth_calls(2 * FEW_REQUESTS, (STUDENT, survivor))
-    # A leader may keep entries for a silent follower for a while, so it gets as much time as in the long trial.
-    calls[1] = replace(calls[1], after=12.0)
-    yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, crash_at))
+    for total, trial in zip((2 * FEW_REQUESTS, MANY_REQUESTS), growth_trials(random, size), strict=True):
+        calls = _growth_calls(total, (STUDENT, survivor))
+        # A leader may keep entries for a silent follower for a while, so it gets as much time as in the long trial.
+        calls[1] = replace(calls[1], after=12.0)
+        yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, crash_at))
 
 
 def returning_follower_trials(random: Random, size: int) -> Iterator[Trial]:
@@ -366,13 +376,19 @@ def store(random: Random, compacts: bool = False) -> Service:
 
 # The systems that combine most types of fault in each trial, with every number of nodes that the model allows.
 
-SIZES = (3, 3, 4, 5, 6, 7)
+SIZES = (3, 3, 4, 5, 6, MAX_NODES)
 
 
-def leader_with_all_faults(random: Random) -> LabSystem:
+def leader_with_all_faults(random: Random, extreme: Timing | None = None) -> LabSystem:
     """A leader among test peers. Its clients' links are reliable, because they also carry the peers' commands."""
-    system = leader(random, n=random.choice(SIZES))
+    system = leader(random, n=MAX_NODES if extreme else random.choice(SIZES), extreme=extreme)
     return replace(system, unit=system.unit / 2, max_operations=2, max_faults=random.randint(6, 9), max_outage=4)
+
+
+def extreme_leader_trials(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials of a leader in the largest cluster, with the shortest and the longest timeouts."""
+    for timing in (FASTEST, SLOWEST):
+        yield from FullTrials(partial(leader_with_all_faults, extreme=timing))(random, size)
 
 
 def cluster_with_all_faults(random: Random, compacts: bool = False) -> LabSystem:

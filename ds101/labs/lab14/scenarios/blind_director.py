@@ -7,8 +7,6 @@ that gets more trials takes them from the others, so run `python -m benchmarks.d
 probability.
 """
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -21,7 +19,7 @@ from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
 from ds101.trials.adversary.base_director import MAX_STALLS, BaseDirector
 from ds101.trials.adversary.knowledge import Knowledge
-from ds101.trials.script import (
+from ds101.trials.scripts.script import (
     AwaitReplies,
     Connect,
     InsistInGroups,
@@ -31,7 +29,7 @@ from ds101.trials.script import (
     Timers,
     Wait,
 )
-from ds101.trials.script_player import Request, ScriptPlayer
+from ds101.trials.scripts.script_player import Request, ScriptPlayer
 
 RECENT_MESSAGES_PER_NODE = 5
 MAX_ROUNDS = 3  # Outside an audit, a client gives up after asking all members this many times.

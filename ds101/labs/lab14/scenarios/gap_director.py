@@ -1,12 +1,10 @@
 """The adversary for a node that misses some commands, and that no client's request ever prompts to catch up."""
 
-from __future__ import annotations
-
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.systems import MEASUREMENT_INTERVAL, REPAIR_TIME, WINDOW, ordinary_request
-from ds101.labs.stages.state_size import Measure
-from ds101.trials.script import AwaitReplies, Connect, Restart, Send, Wait
-from ds101.trials.script_player import Request
+from ds101.labs.stages.analysis.state_size import Measure
+from ds101.trials.scripts.script import AwaitReplies, Connect, Restart, Send, Wait
+from ds101.trials.scripts.script_player import Request
 
 # A design may keep a whole window of commands, so a node has to miss its compaction for much longer than that.
 REQUESTS = 4 * WINDOW

@@ -1,12 +1,10 @@
 """The adversary for a node that keeps a record of each message that arrives after its command has been compacted."""
 
-from __future__ import annotations
-
 from ds101.labs.lab14.given import Put
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.systems import WINDOW
-from ds101.labs.stages.state_size import Measure
-from ds101.trials.script import AwaitReplies, Send, Wait
+from ds101.labs.stages.analysis.state_size import Measure
+from ds101.trials.scripts.script import AwaitReplies, Send, Wait
 
 MEASUREMENT_INTERVAL = 3  # In requests. The copies may shift the compactions, so the early peak must not be missed.
 

@@ -4,13 +4,11 @@ Cutting a node off before a move does not test a design without a leader, becaus
 phase. This director lets that phase succeed, and loses only the messages that contain the move or the shard's data.
 """
 
-from __future__ import annotations
-
 from ds101.labs.lab14.given import Get, Move, Put
 from ds101.labs.lab14.scenarios.shard_director import ShardDirector
 from ds101.labs.lab14.scenarios.systems import administrator_of, keys_of
-from ds101.trials.script import Lose, LoseValue, Separate, Timers, Wait
-from ds101.trials.script_player import Request
+from ds101.trials.scripts.script import Lose, LoseValue, Separate, Timers, Wait
+from ds101.trials.scripts.script_player import Request
 
 VALUE = "before the move"
 

@@ -4,13 +4,11 @@ They never demand a majority for anything. With four nodes, for example, a desig
 elects with three. Only the clients' history decides.
 """
 
-from __future__ import annotations
-
 from ds101.labs.lab14.given import Put
 from ds101.labs.lab14.scenarios.takeover_director import KEY, TakeoverDirector
 from ds101.trials.adversary.base_director import Group
-from ds101.trials.script import AwaitReplies, Connect, Lose, LoseValue, Timers, Wait
-from ds101.trials.script_player import Request
+from ds101.trials.scripts.script import AwaitReplies, Connect, Lose, LoseValue, Timers, Wait
+from ds101.trials.scripts.script_player import Request
 
 # These strings mark the values that are written before and after the first leader is deposed.
 EARLIER, LATER = "earlier-", "later-"

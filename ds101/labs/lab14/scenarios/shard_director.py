@@ -6,8 +6,6 @@ random point, and is followed by old requests and old messages. An *audit* then 
 that it may depend on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from itertools import pairwise
 from random import Random
@@ -21,7 +19,7 @@ from ds101.trials import Service
 from ds101.trials.adversary.crashes import Crashes
 from ds101.trials.adversary.knowledge import Knowledge
 from ds101.trials.adversary.replays import replays_of_every_type
-from ds101.trials.script import (
+from ds101.trials.scripts.script import (
     AwaitReplies,
     Connect,
     Lose,
@@ -29,7 +27,7 @@ from ds101.trials.script import (
     Timers,
     Wait,
 )
-from ds101.trials.script_player import Request, ScriptPlayer
+from ds101.trials.scripts.script_player import Request, ScriptPlayer
 
 ROUND_TRIPS_PER_MOVE = 4  # Each group commits once, and they exchange two messages.
 MAX_REPLAYS_PER_NODE = 4

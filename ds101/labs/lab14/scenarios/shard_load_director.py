@@ -1,11 +1,9 @@
 """The adversary that lets many clients keep retrying at one shard, which is often moving at the same time."""
 
-from __future__ import annotations
-
 from ds101.labs.lab14.scenarios.shard_director import ShardDirector
 from ds101.trials.adversary.base_director import MAX_STALLS
 from ds101.trials.adversary.load_director import draw_load
-from ds101.trials.script import Connect
+from ds101.trials.scripts.script import Connect
 
 
 class ShardLoadDirector(ShardDirector):

@@ -1,9 +1,7 @@
 """The adversary that leaves requests unanswered while their shard moves, and then insists on all of them."""
 
-from __future__ import annotations
-
 from ds101.labs.lab14.scenarios.shard_director import ShardDirector
-from ds101.trials.script import Timers, Wait
+from ds101.trials.scripts.script import Timers, Wait
 
 
 class ShardRetryDirector(ShardDirector):

@@ -1,11 +1,9 @@
 """The systems and configurations from which the trials of lab14 are generated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
-from itertools import count, cycle, islice
+from itertools import count, cycle, islice, product
 from random import Random
 from typing import NamedTuple
 
@@ -25,7 +23,7 @@ from ds101.labs.lab14.given import (
 )
 from ds101.labs.lab14.harness import SearchState
 from ds101.labs.lab_system import LabSystem
-from ds101.labs.stages.state_size import Measure
+from ds101.labs.stages.analysis.state_size import Measure
 from ds101.trials import FullTrials, Service, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.adversary.load_director import on_steady_network
@@ -45,6 +43,8 @@ AUDITOR = "auditor"  # The client that makes the final requests.
 COMPACTION_THRESHOLDS = (1, 1, 2, 3, 5, 20)  # Most bugs in snapshots need a snapshot within a trial's few requests.
 GROUP_SIZE = 3
 KEYS_PER_SHARD = 3
+MANY_KEYS, MANY_CLIENTS = 100, 40
+PHASE: Seconds = 8.0  # In a trial of a full store, each majority serves for this long.
 FAST_LATENCY = (0.001, 0.002)
 FASTEST_LATENCY = (0.0004, 0.0008)
 PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
@@ -57,13 +57,13 @@ def retried(
     return RetriedCall(node, request, timeout, after=PAUSE, at=at, replies=(Reply.__name__,), deadline=deadline)
 
 
-def grouped_nodes(groups: str) -> tuple[str, ...]:
+def grouped_nodes(groups: str, size: int = GROUP_SIZE) -> tuple[str, ...]:
     """Return the names of the nodes, given a letter for each group.
 
     >>> grouped_nodes("ab")
     ('a1', 'a2', 'a3', 'b1', 'b2', 'b3')
     """
-    return tuple(f"{group}{number}" for group in groups for number in range(1, GROUP_SIZE + 1))
+    return tuple(f"{group}{number}" for group in groups for number in range(1, size + 1))
 
 
 def draw_grouped_nodes(random: Random) -> tuple[str, ...]:
@@ -73,14 +73,14 @@ def draw_grouped_nodes(random: Random) -> tuple[str, ...]:
 
 
 @cache
-def keys_of(shard: int) -> tuple[str, ...]:
-    """Return a few keys of a shard. They begin with its number, which helps the reader of a report.
+def keys_of(shard: int, length: int = KEYS_PER_SHARD) -> tuple[str, ...]:
+    """Return some keys of a shard. They begin with its number, which helps the reader of a report.
 
     >>> all(key.startswith("s4-") and shard_of(key) == 4 for key in keys_of(4))
     True
     """
     candidates = (f"s{shard}-{number}" for number in count())
-    return tuple(islice((key for key in candidates if shard_of(key) == shard), KEYS_PER_SHARD))
+    return tuple(islice((key for key in candidates if shard_of(key) == shard), length))
 
 
 def administrator_of(shard: int) -> str:
@@ -241,6 +241,44 @@ def _persistent(call: Call) -> Call:
     return replace(call, request=request, timeout=UNIT / 2, deadline=1.5 * DEADLINE)
 
 
+def full_store_trials(names: Sequence[str], random: Random, _size: int) -> Iterator[Trial]:
+    """Yield trials in which a bare majority stores the most keys and clients, and two others inherit them in turn."""
+    groups = groups_among(names)
+    events: list[FaultEvent] = []
+    for members, phase in product(groups.values(), range(3)):
+        half = len(members) // 2
+        down = (members[-half:], members[:half], members[1 : half + 1])[phase]  # No node serves in all three phases.
+        for node in members:
+            outage = PHASE - PAUSE if node in down else UNIT
+            events += begin_and_end(phase * PHASE, phase * PHASE + outage, "crash", node, number=len(events))
+    last_at = 2 * PHASE + UNIT  # The last minority stays down.
+    steps = tuple(sorted((event for event in events if event.at <= last_at), key=lambda event: event.at))
+    call = partial(retried, node=names[0], timeout=UNIT / 2, deadline=1.5 * DEADLINE)
+    targets = (max(groups), min(groups)) if len(groups) > 1 else ()  # All shards move to each of these at once.
+    moves: dict[str, list[Call]] = {}
+    for shard, (number, target) in product(range(SHARDS), enumerate(targets, start=1)):
+        move = Move(administrator_of(shard), number, shard, target)
+        moves.setdefault(move.client, []).append(call(move, at=number * PHASE))
+    for shards, most_entries in ((SHARDS, 1), (1, Replica.MOST_ENTRIES)):
+        keys = ["", *(key for shard in range(shards) for key in keys_of(shard, MANY_KEYS // shards + 1))][:MANY_KEYS]
+        values = {number: f"v{number}" if number % 3 else "" for number in range(1, MANY_KEYS + 1)}
+        writes = [_first_write(f"client{n % MANY_CLIENTS}", n, keys[n - 1], value) for n, value in values.items()]
+        audit = [*writes[-MANY_CLIENTS:], *(Get(AUDITOR, number, key) for number, key in enumerate(keys, start=2))]
+        calls = [*map(call, writes), call(Put(AUDITOR, 1, keys[-1], "last"), at=PHASE)]
+        yield Trial(
+            n=None,
+            seed=random.randrange(2**31),
+            workload={"c1": [*calls, *(call(request, at=last_at) for request in audit)], **moves},
+            latency=FAST_LATENCY,
+            faults=FaultSchedule(steps, last_at),
+            settings={"MOST_ENTRIES": most_entries, "names": tuple(names), "persistent": True},
+        )
+
+
+def _first_write(client: str, number: int, key: str, value: str) -> Put | CompareAndSet:
+    return Put(client, number, key, value) if number % 2 else CompareAndSet(client, number, key, None, value)
+
+
 def one_group_of_processes(random: Random) -> LabSystem:
     """Three real processes."""
     system = _system(random, node_names(3), ["x", "y"])
@@ -349,7 +387,6 @@ LOAD_CLIENTS = 32
 LOAD_REQUESTS = 12  # For each client.
 LOAD_KEYS = 8
 FEW_KEYS = 2
-MANY_KEYS = 100
 SIZE_REQUESTS = 100  # For each number of keys. This spans several compactions, whose costs average out.
 IDLE_UNTIL: Seconds = 9.0
 CRASHES = 30
@@ -463,28 +500,30 @@ def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
 
 
 class GrowthCase(NamedTuple):
-    """The length of a growth trial, its loss rate, and the nodes that work at first and then crash permanently."""
+    """A growth trial's length, loss rate and size, and the nodes that work at first and then crash permanently."""
 
     requests: int
     loss: float
     down: tuple[str, ...] = ()
+    nodes: int = 3
 
 
 # Frequent losses show what a node keeps for each one. Rare losses show a gap that only a new leader would repair.
 STORE_CASES = (GrowthCase(700, 0.05), GrowthCase(300, 0.01, ("n1",)), GrowthCase(300, 0.01, ("n2",)))
 FAST_CASES = (GrowthCase(400, 0.02),)  # These trials are expensive, and most fast stores inherit their compaction.
+LARGEST_CASE = GrowthCase(400, 0.01, ("n5",), nodes=5)  # This one follows the cases of either task.
 
 
 def faulty_growth_trials(cases: Iterable[GrowthCase], random: Random, _size: int) -> Iterator[Trial]:
     """Yield a growth trial on a lossy network for each case."""
     seed = random.randrange(2**31)  # Two cases with the same loss begin alike, so they cannot both lose the leader.
-    for total, loss, down in cases:
-        running = [node for node in node_names(3) if node not in down]
+    for total, loss, down, nodes in (*cases, LARGEST_CASE):
+        running = [node for node in node_names(nodes) if node not in down]
         first, second, *others = _growth_calls(total, running, REPAIR_TIME)
         events = [FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", loss)))]
         events += [FaultEvent(CRASH_AT, "crash", (node,), 1) for node in down]
         yield Trial(
-            n=3,
+            n=nodes,
             seed=seed,
             workload={"c1": [first, retried(second.request, "n1", at=CRASH_AT), *others]},
             latency=FAST_LATENCY,
@@ -529,8 +568,7 @@ def ordinary_request(number: int, keys: Sequence[str]) -> Get | Put | CompareAnd
 
 def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
     """Yield trials in which group a gives a shard away during a fault, and is later searched for its values."""
-    names = grouped_nodes("ab")
-    source, target = groups_among(names).values()
+    source, target = groups_among(grouped_nodes("ab")).values()
     during_move = round(MOVE_AT + random.uniform(0.004, 0.012), 6)
     blackout = [
         event
@@ -549,26 +587,30 @@ def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
             MOVE_AT, FAULTS_END_AT, "one link", ANY_NODE, ANY_NODE, ("loss", 0.3)
         ),
         "in a move during which all of a crashed": blackout,
+        "after it had come back from group d": (),
     }
     for description, events in faults.items():
+        names, route = (grouped_nodes("ab"), "b") if "group d" not in description else (grouped_nodes("abd"), "dab")
         yield Trial(
             n=None,
             seed=random.randrange(2**31),
-            workload={"c1": _deletion_calls(source)},
+            workload={"c1": _deletion_calls(names, route)},
             latency=FAST_LATENCY,
             faults=FaultSchedule(tuple(sorted(events, key=lambda event: event.at)), FAULTS_END_AT),
             settings={**SETTINGS, "names": names, "fault": description},
         )
 
 
-def _deletion_calls(source: Sequence[str]) -> list[Call]:
+def _deletion_calls(names: Sequence[str], route: str) -> list[Call]:
+    source = groups_among(names)["a"]
     keys = keys_of(MOVED_SHARD)
-    writes = [Put("ada", number, key, f"{SECRET} {number}") for number, key in enumerate(keys, start=1)]
+    writes = [_first_write("ada", number, key, f"{SECRET} {number}") for number, key in enumerate(keys, start=1)]
     calls: list[Call] = [retried(write, source[0]) for write in writes]
-    move = Move(administrator_of(MOVED_SHARD), 1, MOVED_SHARD, "b")
-    calls.append(retried(move, source[0], at=MOVE_AT, timeout=UNIT / 4))
+    for number, target in enumerate(route, start=1):
+        move = Move(administrator_of(MOVED_SHARD), number, MOVED_SHARD, target)
+        calls.append(retried(move, source[0], at=MOVE_AT, timeout=UNIT / 4))
     # The values may remain in a log until further requests cause its compaction.
-    kept_key = keys_of(KEPT_SHARD)[0]
+    kept_key = keys_of(len(groups_among(names)))[0]  # The groups take turns, so this is the second shard of a.
     later_writes = [Put("ada", len(keys) + number, kept_key, "kept") for number in range(1, WINDOW + 2)]
     after_faults, after_wait, *others = (retried(write, source[0]) for write in later_writes)
     calls.append(replace(after_faults, at=FAULTS_END_AT))

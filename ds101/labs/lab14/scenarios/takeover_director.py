@@ -6,15 +6,13 @@ and keeps retrying requests at the other nodes. It then sends requests to the ol
 Further tactics leave the old leader with writes or responses that belong to an earlier term.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ds101.labs.lab14.given import CompareAndSet, Get, Put
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.systems import FAST_LATENCY, WINDOW
 from ds101.trials.adversary.base_director import Group
-from ds101.trials.script import (
+from ds101.trials.scripts.script import (
     AwaitLeader,
     AwaitReplies,
     Connect,
@@ -24,7 +22,7 @@ from ds101.trials.script import (
     Timers,
     Wait,
 )
-from ds101.trials.script_player import Request
+from ds101.trials.scripts.script_player import Request
 
 KEY = "x"  # Every reply shows the previous value, so even with one key, no later write hides a lost one.
 EAGER_ROUNDS = 4  # A client does not pause between its first retries, because a takeover can be that fast.

@@ -5,13 +5,28 @@ import socket
 import subprocess
 import sys
 import time
+from contextlib import suppress
 from pathlib import Path
 
 from ds101 import Call, Cluster, Message, Node, Proxy, Simulation, Timeout, Unreachable, Verdict, explore, on
-from ds101.checking.loading import statement_timeout
 from ds101.checking.loading.submission import loading
+from ds101.cluster import launch
 from ds101.labs.lab01.given import PartialSocket
 from ds101.output.console import shell_command
+from ds101.processes import launcher
+from ds101.proxy import proxy as proxy_module
+
+# Under Wine on a busy machine, starting a process can take as long as the library's own limits allow.
+TIMEOUT = launcher.STARTUP_TIMEOUT = launch.ARRIVAL_TIMEOUT = proxy_module.TIMEOUT = 300.0
+# Only the last statement has a short limit, so a stall cannot make an earlier one fail.
+BLOCKED_SOLUTION = """
+def encode(message): ...
+import socket
+from ds101.checking.loading import statement_timeout
+server = socket.create_server(("127.0.0.1", 0))
+statement_timeout.STATEMENT_TIMEOUT = 1.0
+server.accept()
+"""
 
 
 class Command(Message):
@@ -61,28 +76,35 @@ def raises(error, function, *arguments, **options):
     return False
 
 
+def state_of(world, node):
+    """Return a node's attributes, or nothing if it was too slow. `state` always allows only about a second."""
+    with suppress(Timeout):
+        return world.state(node)
+    return {}
+
+
 def cluster():
     with Cluster(Store, n=2) as world:
-        world.call("n1", Put(7), timeout=60)
-        world.wait_until(lambda: world.state("n2")["value"] == 7, timeout=60)
+        world.call("n1", Put(7), timeout=TIMEOUT)
+        world.wait_until(lambda: state_of(world, "n2").get("value") == 7, timeout=TIMEOUT)
         address = world.address("n2")
         world.pause("n2")
         assert raises(Timeout, world.call, "n2", Get(), timeout=0.3)
         world.resume("n2")
-        assert world.call("n2", Get(), timeout=60) == Value(7)
+        assert world.call("n2", Get(), timeout=TIMEOUT) == Value(7)
         world.pause("n2")
         world.crash("n2")
-        assert raises(Unreachable, world.call, "n2", Get())
+        assert raises(Unreachable, world.call, "n2", Get(), timeout=TIMEOUT)
         world.partition(["n1"], ["n2"])
         world.restart("n2")
-        world.call("n1", Put(8), timeout=60)
-        assert (world.call("n2", Get(), timeout=60), world.address("n2")) == (Value(7), address)
+        world.call("n1", Put(8), timeout=TIMEOUT)
+        assert (world.call("n2", Get(), timeout=TIMEOUT), world.address("n2")) == (Value(7), address)
         print(world.trace.text())
 
 
 def proxy():
     with socket.create_server(("127.0.0.1", 0)) as server, Proxy(server.getsockname()) as middle:
-        with socket.create_connection(middle.address, 60) as client, server.accept()[0] as served:
+        with socket.create_connection(middle.address, TIMEOUT) as client, server.accept()[0] as served:
             client.sendall(b"x")
             assert served.recv(1) == b"x"
 
@@ -109,9 +131,7 @@ def model_checker():
 
 
 def blocked_statement():
-    statement_timeout.STATEMENT_TIMEOUT = 5.0
-    source = "def encode(message): ...\nimport socket\nsocket.create_server(('127.0.0.1', 0)).accept()\n"
-    Path("waits.py").write_text(source, encoding="utf-8")
+    Path("waits.py").write_text(BLOCKED_SOLUTION, encoding="utf-8")
     with loading(Path("waits.py"), "lab01") as loader:
         list(loader.tasks())
     assert "TimeoutError" in loader.errors[-1], loader.errors
@@ -132,7 +152,7 @@ def pasted_command():
 
 
 if __name__ == "__main__":
-    assert (sys.platform, locale.getpreferredencoding()) == ("win32", "cp1252")
+    assert (sys.platform, locale.getencoding()) == ("win32", "cp1252")
     for name in sys.argv[1:]:
         globals()[name]()
         print(f"Passed: {name}", flush=True)

@@ -1,0 +1,51 @@
+"""Make `nbgrader generate_feedback` and formgrader's feedback buttons show the grades that `ds101 export` writes.
+
+nbgrader shows the stored late penalty, which a manual grade or a new deadline makes outdated. Its `pre_convert_hook`
+cannot update the penalty reliably: an instructor's own hook would replace it, and nbgrader hides its errors. So
+`nbgrader_config.py` replaces one of the converter's methods.
+"""
+
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from nbgrader.converters import BaseConverter, GenerateFeedback
+from nbgrader.converters.base import NbGraderException
+
+from autograder.grading.course import Course
+from autograder.grading.settings import is_configured
+from ds101.errors import Ds101Error
+lazy from autograder.grading.reports.feedback_files import PageWriter
+lazy from autograder.grading.submissions.finality import Standing, Term
+
+
+def update_grades_before_feedback() -> None:
+    """Make nbgrader generate feedback with `convert_notebooks` in this process."""
+    GenerateFeedback.convert_notebooks = convert_notebooks
+
+
+def convert_notebooks(converter: Any) -> None:
+    """Write the selected pages as `ds101 feedback` does. That loses no edit, so it does not need --force."""
+    if not is_configured(converter.config):
+        BaseConverter.convert_notebooks(converter)
+        return
+    sources, writer = sorted(map(Path, converter.assignments)), PageWriter(converter)
+    warn = partial(converter.log.warning, "%s")
+    try:
+        term = Term(Course.of(converter.config))
+        standings = {lab: term.grades(lab, warn) for lab in {source.name for source in sources}}
+    except Ds101Error as error:
+        warn(error)
+        standings = {}
+    for source in sources:
+        student, lab = source.parts[-2:]
+        standing = standings.get(lab, {}).get(student, Standing(is_final=False))
+        if standing.is_withheld:
+            warn(f"The grade of {student} in {lab} is withheld, so it has no page.")
+        elif not standing.is_final:
+            warn(f"The grade of {student} in {lab} is not final, so its page has no score.")
+        writer.write(source, standing)
+    for student, message in writer.errors.items():
+        converter.log.error("The page of %s could not be generated: %s", student, message)
+    if writer.errors:
+        raise NbGraderException("Regrade the submissions whose pages are missing.")
