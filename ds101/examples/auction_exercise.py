@@ -7,7 +7,7 @@ from functools import partial
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
 from ds101.examples.auction import Accepted, Bid, Close, Highest, Rejected
-from ds101.examples.exercise import Outcome, last_delivery, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, last_delivery, outcome_of, simulate
 from ds101.explorer.api import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
@@ -36,7 +36,7 @@ def sells_to_highest_bidder(
     )
     outcome = outcome_of(search, _explain)
     if outcome.is_solved:
-        return simulate(partial(Simulation, house, n=HOUSES, seed=1), _hold_auction)
+        return simulate(partial(Simulation, house, n=HOUSES, seed=1), _hold_auction, Traffic.PERIODIC)
     return outcome.showing(_without_close_calls)
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.errors import Timeout
-from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, outcome_of, simulate
 from ds101.examples.failed_calls import load_over_time, percent_served, run_with_pause
 from ds101.explorer import explore
 from ds101.history import Call, History, Operation, Steps
@@ -18,6 +18,7 @@ from ds101.simulation import Simulation
 
 # The ID and the amount of each transfer, and the totals that its reply may have. The third is a late copy of the first.
 TRANSFERS = ((7, 10, (10,)), (3, 10, (20,)), (7, 10, (20, 10)), (9, 5, (25,)))
+LATER_TRANSFERS = 100  # This many come between a transfer and its latest copy.
 MAX_EFFECTS = 5  # The number of a handler's writes and sends after each of which a simulation crashes the bank.
 MAX_STATES = 50_000
 LONG_TIMEOUT = 60  # A bank may take its time to reply.
@@ -113,6 +114,14 @@ def transfers_once(bank: type[Node], transfer: Callable[..., Message], moved: Ca
                 return broken(f"Lena retried transfer {last.request.number}, but she got no reply.", about=last)
         return holds()  # A wrong total is left to the search, which finds a shorter run.
 
+    def repeat_much_later(world: Simulation) -> CheckResult:
+        numbers = [*range(1, LATER_TRANSFERS + 2), 1]
+        calls = world.run({"lena": [Call("bank", transfer(number, 10), timeout=LONG_TIMEOUT) for number in numbers]})
+        first, *_, newest, copy = calls
+        if copy.reply not in (first.reply, newest.reply):
+            return _wrong_reply(f"After {LATER_TRANSFERS} other transfers, Lena repeated her first", copy, newest.reply)
+        return holds()
+
     def retry_once(world: Simulation) -> CheckResult:
         crash_first_transfer({"after": transfer}, world)
         number, euros, _ = TRANSFERS[0]
@@ -140,6 +149,7 @@ def transfers_once(bank: type[Node], transfer: Callable[..., Message], moved: Ca
             states=MAX_STATES,
         )
         yield outcome_of(search, lambda violation: check_totals(violation.view.history))
+        yield simulate(create, repeat_much_later)
 
     return first_unsolved(trials()) or simulate(create, retry_once)
 
@@ -164,7 +174,7 @@ def recovers_from_pause(teller: type[Node], customer: Callable[[float], Steps]) 
             draw=lambda _: chart,
         )
 
-    outcome = simulate(partial(Simulation, teller, n=1, seed=1), serve_customers)
+    outcome = simulate(partial(Simulation, teller, n=1, seed=1), serve_customers, Traffic.ANY)
     # No single request explains an overload, so only a run that an error has ended gets a diagram.
     return Outcome(replace(outcome.result, trace=None)) if outcome.result.draw else outcome
 

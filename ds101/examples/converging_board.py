@@ -14,7 +14,7 @@ from ds101.draw import picture_of
 from ds101.errors import Timeout
 from ds101.event import base_name
 from ds101.examples.board import Gate, Read, Write, Written
-from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, simulate
 from ds101.model.messages import Message
 from ds101.model.node import Node
 from ds101.simulation import Simulation
@@ -66,8 +66,8 @@ def converges(board: type[Node]) -> Outcome:
         board: The node class. Clients send their writes to n1.
     """
     create = partial(Simulation, board, seed=1, latency=0.01, most_events=MAX_EVENTS)
-    trials = (simulate(partial(create, n=size), partial(_survive, outages)) for size, outages in RUNS)
-    return first_unsolved(trials) or simulate(partial(create, n=2), _catch_up)
+    trials = (simulate(partial(create, n=size), partial(_survive, outages), Traffic.ANY) for size, outages in RUNS)
+    return first_unsolved(trials) or simulate(partial(create, n=2), _catch_up, Traffic.ANY)
 
 
 def _survive(outages: Sequence[Outage], world: Simulation) -> CheckResult:

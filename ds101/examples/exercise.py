@@ -14,6 +14,7 @@ happened in the words of the chapter's story, and `about=` names the event or ca
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
+from enum import Enum, auto
 from traceback import walk_tb
 
 from ds101.checks.result import CheckResult, broken
@@ -21,10 +22,21 @@ from ds101.errors import Ds101Error, HandlerStuck, MessageStorm, NodeError
 from ds101.event import Event
 from ds101.explorer.result import DENIALS, Exploration, Violation
 from ds101.simulation import Simulation
+from ds101.simulation.simulation import engine_of
 from ds101.trace import Trace
 from ds101.verdict import Verdict
 
 STORM_EVENTS = 40  # The beginning of a storm shows its cycle.
+QUIET_STEPS = 500  # A run has ended once this many steps send nothing. A timer that only ticks does no harm.
+MAX_FINAL_STEPS = 2_500
+
+
+class Traffic(Enum):
+    """What a correct answer may keep sending after the check's last request."""
+
+    NONE = auto()
+    PERIODIC = auto()  # Heartbeats and retries, which stop if no timer fires.
+    ANY = auto()  # The exercise's story has no end.
 
 
 @dataclass(frozen=True)
@@ -60,31 +72,57 @@ class Outcome:
         return Outcome(replace(self.result, trace=excerpt(trace)), lambda: excerpt(rerun()))
 
 
-def simulate(create: Callable[[], Simulation], check: Callable[[Simulation], CheckResult]) -> Outcome:
+def simulate(
+    create: Callable[[], Simulation], check: Callable[[Simulation], CheckResult], allowed: Traffic = Traffic.NONE
+) -> Outcome:
     """Return the outcome of one simulation. If a node fails, the outcome has the run up to that point.
 
     Args:
         create: Returns a new simulation. It needs a seed, because the card repeats the run.
         check: Drives the simulation, and returns the verdict.
+        allowed: The messages that may go on forever. A run that has passed continues until all others have ended.
     """
     world: Simulation | None = None
+    story: Trace | None = None
     try:
         world = create()
         with world:  # Leaving the block raises the error of a node that no client was waiting for.
             result = _verdict(check, world)
+            if result.verdict is Verdict.HOLDS and allowed is not Traffic.ANY:
+                story = world.trace
+                _run_to_end(world, allowed)
     except MessageStorm as storm:
         world = world or _simulation_that_raised(storm)
         beginning = Trace(world.trace.events[:STORM_EVENTS], world.nodes)
         return Outcome(replace(broken(str(storm), evidence=storm), trace=beginning))
     except NodeError as error:
         world = world or _simulation_that_raised(error)
-        result = broken(str(error), evidence=error.crash)
-    trace = world.trace
+        result, story = broken(str(error), evidence=error.crash), None
+    trace = world.trace if story is None else story
 
-    def rerun() -> Trace:
-        return simulate(create, check).result.trace or trace
+    def rerun() -> Trace:  # The card of a pass shows only the check's own part of the run.
+        return simulate(create, check, allowed if story is None else Traffic.ANY).result.trace or trace
 
     return Outcome(replace(result, trace=trace), rerun)
+
+
+def _run_to_end(world: Simulation, allowed: Traffic) -> None:
+    """Continue a run until the nodes stop sending, and raise `MessageStorm` if they do not."""
+    world.heal()
+    if allowed is Traffic.PERIODIC:
+        for node in world.nodes:
+            world.postpone_timers(node)
+    network = engine_of(world).network
+    for _ in range(MAX_FINAL_STEPS // QUIET_STEPS):
+        sent = network.bytes_sent
+        world.step(QUIET_STEPS)
+        if network.bytes_sent == sent:
+            return
+    last = next(event for event in reversed(world.trace.events) if event.kind == "send")
+    raise MessageStorm(
+        f"The messages never stop, although the work is done. {last.src} keeps sending `{last.type}`.\n"
+        "Look for a handler that sends a message in every case, or for a timer that is never canceled."
+    )
 
 
 def _verdict(check: Callable[[Simulation], CheckResult], world: Simulation) -> CheckResult:

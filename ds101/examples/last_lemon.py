@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 from functools import partial
-from itertools import chain, combinations_with_replacement, permutations, product
+from itertools import chain, combinations, combinations_with_replacement, cycle, permutations, product
 
 from ds101.checks.result import CheckResult, broken, holds, inconclusive
 from ds101.event import Event, base_name
-from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Exploration, Violation
@@ -18,7 +18,7 @@ from ds101.trace import Trace
 from ds101.verdict import Verdict
 
 NODES = ("n3", "n2", "n1")  # In this order, the first run of the check is the one that the chapter shows.
-BUYERS = ("ada", "bob", "cem")
+BUYERS = ("ada", "bob", "cem", *(f"buyer{number}" for number in range(4, 25)))
 PAIRS = tuple(combinations_with_replacement(NODES, 2))
 MAX_WAIT_SECONDS = 10
 HOUR = 3600
@@ -80,7 +80,7 @@ def sell_lemon(seller: type[Node], leaders: tuple[str, ...], slow: str | None = 
 
     Args:
         seller: The class of the three nodes.
-        leaders: The node that each buyer asks, for up to three buyers.
+        leaders: The node that each buyer asks, for up to 24 buyers.
         slow: A node whose messages to and from the other nodes are delayed until the buyers stop waiting.
 
     Returns:
@@ -94,18 +94,20 @@ def sell_lemon(seller: type[Node], leaders: tuple[str, ...], slow: str | None = 
 def sells_only_once(seller: type[Node]) -> Outcome:
     """Check that three nodes sell the lemon at most once, and despite one slow node."""
     failure = first_unsolved(chain(_simulations(seller), _searches(seller)))
-    return failure or simulate(partial(_shop, seller), _two_leaders)
+    return failure or simulate(partial(_shop, seller), _two_leaders, Traffic.PERIODIC)
 
 
 def _simulations(seller: type[Node]) -> Iterator[Outcome]:
-    create = partial(_shop, seller)
+    run = partial(simulate, partial(_shop, seller), allowed=Traffic.PERIODIC)
     for slow, leader in permutations(NODES, 2):
-        yield simulate(create, partial(_one_sale, (slow, leader), slow))
-        yield simulate(create, partial(_one_sale, (leader,), slow))
+        yield run(partial(_one_sale, (slow, leader), slow))
+        yield run(partial(_one_sale, (leader,), slow))
     for pair in PAIRS:
-        yield simulate(create, partial(_one_sale, pair, None))
+        yield run(partial(_one_sale, pair, None))
     for first, second in product(NODES, repeat=2):
-        yield simulate(create, partial(_late_buyer, first, second))
+        yield run(partial(_late_buyer, first, second))
+    for leaders in (NODES, *combinations(NODES, 1)):
+        yield run(partial(_long_queue, leaders))
 
 
 def _one_sale(leaders: tuple[str, ...], slow: str | None, world: Simulation) -> CheckResult:
@@ -124,6 +126,15 @@ def _late_buyer(first: str, second: str, world: Simulation) -> CheckResult:
     _wait_an_hour(world)
     world.run({"bob": [Call(second, Buy())]}, timeout=MAX_WAIT_SECONDS)
     return _at_most_one_sale(world.trace, "When Bob asked long after Ada")
+
+
+def _long_queue(leaders: tuple[str, ...], world: Simulation) -> CheckResult:
+    """Try more buyers than a search can, because a node may refuse the second buyer and still approve a later one."""
+    for buyer, leader in zip(BUYERS, cycle(leaders)):
+        world.run({buyer: [Call(leader, Buy())]}, timeout=1)  # A later `Sold` counts too.
+        if len(_winners(world.trace)) > 1:
+            break
+    return _at_most_one_sale(world.trace, "When several buyers asked one after another")
 
 
 def _wait_an_hour(world: Simulation) -> None:

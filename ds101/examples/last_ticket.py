@@ -14,6 +14,7 @@ from ds101.simulation import Simulation
 from ds101.trace import Trace
 
 BUYERS = ("ada", "ben", "cy")
+QUEUE = (*BUYERS, *(f"buyer{number}" for number in range(4, 13)))  # These are too many for the model checker.
 TICKETS = 2
 SOLD, SOLD_OUT = "Sold", "SoldOut"  # The chapter defines these messages, so the check knows only their names.
 TIMEOUT = 3600.0  # A server may take its time, because the model checker has no deadline either.
@@ -34,12 +35,14 @@ def sells_two_tickets(stock: type[Node], buy: type[Message]) -> Outcome:
     if not outcome.is_solved:
         return outcome
 
-    def sell(world: Simulation) -> CheckResult:
-        for buyer, calls in clients.items():  # One at a time, so that the picture shows the sales before the refusal.
-            world.run({buyer: calls})
+    def sell(buyers: tuple[str, ...], world: Simulation) -> CheckResult:
+        for buyer in buyers:  # One at a time, so that the picture shows the sales before the refusal.
+            world.run({buyer: [Call("stock", buy(), timeout=TIMEOUT)]})
         return _judge(world.trace)
 
-    return simulate(partial(Simulation, {"stock": stock}, seed=1), sell)
+    create = partial(Simulation, {"stock": stock}, seed=1)
+    outcome = simulate(create, partial(sell, QUEUE))
+    return simulate(create, partial(sell, BUYERS)) if outcome.is_solved else outcome
 
 
 def _replies(view: View) -> list[tuple[str, str]]:
@@ -66,7 +69,7 @@ def _judge(trace: Trace) -> CheckResult:
     replies: dict[str, str] = {}
     for send in trace.filter(kinds=["send"]):
         buyer = base_name(send.dst)
-        if buyer not in BUYERS:
+        if buyer not in QUEUE:
             continue
         name = buyer.title()
         if send.type not in (SOLD, SOLD_OUT):
@@ -82,7 +85,7 @@ def _judge(trace: Trace) -> CheckResult:
     for request in trace.filter(kinds=["invoke"]):
         if request.node not in replies:
             return broken(f"{request.node.title()} got no reply, but every buyer should get one.", about=request)
-    winners = [buyer.title() for buyer in BUYERS if replies[buyer] == SOLD]
+    winners = [buyer.title() for buyer in QUEUE if replies.get(buyer) == SOLD]
     refusal = next(iter(trace.filter(types=[SOLD_OUT], kinds=["send"])))
     loser = base_name(refusal.dst).title()
     if len(winners) < TICKETS:

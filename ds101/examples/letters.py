@@ -5,7 +5,7 @@ from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
-from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
@@ -30,9 +30,11 @@ def reads_in_order(bob: type[Node], letter: Callable[[int], Message]) -> Outcome
     def trials() -> Iterator[Outcome]:
         yield _search(bob, letter)
         # Every letter arrives in the search, so it cannot tell whether Bob has made one up.
-        yield simulate(create, partial(_deliver, letter, (1, 3), [1]))
+        yield simulate(create, partial(_deliver, letter, (1, 3), [1]), Traffic.ANY)
 
-    return first_unsolved(trials()) or simulate(create, partial(_deliver, letter, EXAMPLE, ALL_LETTERS))
+    return first_unsolved(trials()) or simulate(
+        create, partial(_deliver, letter, EXAMPLE, ALL_LETTERS), Traffic.PERIODIC
+    )
 
 
 def _search(bob: type[Node], letter: Callable[[int], Message]) -> Outcome:

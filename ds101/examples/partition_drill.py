@@ -16,7 +16,7 @@ from ds101.draw.picture import Picture
 from ds101.errors import Crash
 from ds101.event import base_name
 from ds101.examples.board import Gate, Read, Write, Written
-from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, simulate
 from ds101.examples.wrong_gate import GATE, acts_as_one_copy, describe_request, has_valid_reply
 from ds101.history import Call, History, Operation, crowd
 from ds101.model.node import Node
@@ -43,14 +43,15 @@ STEPS: tuple[tuple[str, str, Read | Write], ...] = (
 def survives_a_partition(store: type[Node]) -> Outcome:
     """Simulate the partition, an isolated leader and reordered messages. A failure names the next handler to write."""
     create = partial(Simulation, store, n=3, seed=1)
-    story = simulate(create, lambda world: _judge(_run_steps(world)))
-    reordered = (simulate(partial(create, seed=seed), _reorder_writes) for seed in range(RANDOM_RUNS))
-    failure = first_unsolved(chain([story, simulate(create, _isolate_leader)], reordered))
+    story = simulate(create, lambda world: _judge(_run_steps(world)), Traffic.PERIODIC)
+    worlds = (partial(create, seed=seed) for seed in range(RANDOM_RUNS))
+    reordered = (simulate(seeded, _reorder_writes, Traffic.PERIODIC) for seeded in worlds)
+    failure = first_unsolved(chain([story, simulate(create, _isolate_leader, Traffic.PERIODIC)], reordered))
     if failure is None:
         return story
     if isinstance(failure.result.evidence, Crash):
         return failure
-    progress = simulate(create, lambda world: holds(steps=_handler_progress(world))).result.steps
+    progress = simulate(create, lambda world: holds(steps=_handler_progress(world)), Traffic.ANY).result.steps
     return replace(failure, result=replace(failure.result, headline="\n".join([failure.result.headline, *progress])))
 
 

@@ -5,7 +5,7 @@ from functools import partial
 
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.examples.check_in import PASSENGERS_PER_DESK, Names
-from ds101.examples.exercise import Outcome, first_unsolved, last_delivery, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, last_delivery, outcome_of, simulate
 from ds101.explorer import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
@@ -31,9 +31,10 @@ def keeps_every_name(desk: type[Node]) -> Outcome:
             search = explore(desk, desks, invariants=_forgets_nothing, timers=1, states=MAX_STATES)
             if search.violation:  # A correct desk with a counter has infinitely many states, so only this counts.
                 yield outcome_of(search, _explain)
-        yield simulate(partial(Simulation, desk, n=DESKS, seed=1), _check_in_everyone)
+        yield simulate(partial(Simulation, desk, n=DESKS, seed=1), _check_in_everyone, Traffic.ANY)
 
-    return first_unsolved(trials()) or simulate(partial(Simulation, desk, n=2, seed=1, latency=0.002), _exchange_lists)
+    two_desks = partial(Simulation, desk, n=2, seed=1, latency=0.002)
+    return first_unsolved(trials()) or simulate(two_desks, _exchange_lists, Traffic.ANY)
 
 
 def _forgotten(view: View) -> list[tuple[str, str]]:

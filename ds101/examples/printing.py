@@ -24,7 +24,7 @@ from ds101.draw.plots import ticks
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, path, rectangle, text
 from ds101.event import Event
-from ds101.examples.exercise import Outcome, simulate
+from ds101.examples.exercise import Outcome, Traffic, simulate
 from ds101.history import Call, History
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
@@ -95,10 +95,10 @@ def records_in_batches(desk: type[Node], original: type[Node] | None = None) -> 
         original: The desk without batching, which the chart shows for comparison.
     """
     create = partial(Simulation, print_shop(desk, 16), seed=1)
-    replies = simulate(create, _check_replies)
+    replies = simulate(create, _check_replies, Traffic.ANY)
     if not replies.is_solved:
         return replies
-    speed = simulate(create, partial(_check_speed, original))
+    speed = simulate(create, partial(_check_speed, original), Traffic.ANY)
     return Outcome(replace(speed.result, trace=None)) if speed.result.draw else speed  # Only a crash has no chart.
 
 

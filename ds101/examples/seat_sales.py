@@ -12,6 +12,8 @@ from ds101.model.node import Node
 from ds101.simulation import Simulation
 from ds101.text import counted
 
+SALE_SECONDS = 0.08  # A sale takes six messages of 10 ms each.
+
 type Fault = Callable[[Simulation], object]
 
 
@@ -27,6 +29,11 @@ def records_each_sale_once(
     def buy(name: str, at: str, after: float = 0) -> list[Call]:
         return [Call(at, book(name), after=after, timeout=60)]
 
+    def lost_reply_and_outage(seats: int, world: Simulation) -> None:
+        """Keep east from learning of its write until west has sold some more seats."""
+        lost_reply(world)
+        world.later(0.05, lambda: world.later(seats * SALE_SECONDS, world.link("east", "store", loss=1).end))
+
     lost_reply = methodcaller("drop", stored, "store", "east")
     lost_refusal = methodcaller("drop", refused, "store", "west")
     ada = {"ada": buy("Ada", "east")}
@@ -39,6 +46,10 @@ def records_each_sale_once(
         (ada | {"ada_phone": buy("Ada", "west", 0.005)}, lost_refusal),
         (ada, lambda world: world.later(5, world.link("east", "store", loss=1).end)),
         *[(crowd, methodcaller("link", "store", "*", loss=0.2))] * 10,
+        *[
+            (ada | {"bob": buy("Bob", "west", 0.05) + buy("Bob", "west") * more}, partial(lost_reply_and_outage, more))
+            for more in (3, 10, 60)
+        ],
     ]
     return first_unsolved(sell(*run, seed) for seed, run in enumerate(runs)) or sell(ada, lost_reply)
 

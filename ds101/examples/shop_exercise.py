@@ -10,11 +10,12 @@ from ds101.model.node import Node
 from ds101.simulation import Simulation
 
 MAX_ASKS = 200  # Only a request that travels in a circle is sent this often.
+MAX_EVENTS = 30_000  # Broadcasts that answer each other would otherwise run for minutes.
 
 
 def acts_as_one_shop(shop: type[Node]) -> Outcome:
     """Check that Ada gets each price from its owner, although she asks only n1."""
-    return simulate(partial(Simulation, shop, n=len(PRICES), seed=1), _ask_for_prices)
+    return simulate(partial(Simulation, shop, n=len(PRICES), seed=1, most_events=MAX_EVENTS), _ask_for_prices)
 
 
 def _ask_for_prices(world: Simulation) -> CheckResult:

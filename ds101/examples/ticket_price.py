@@ -8,7 +8,7 @@ from itertools import combinations
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.errors import Timeout
 from ds101.event import Event
-from ds101.examples.exercise import Outcome, first_unsolved, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, outcome_of, simulate
 from ds101.explorer import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
@@ -76,7 +76,8 @@ def agrees_on_one_order(replica: type[Replica]) -> Outcome:
     if failure := first_unsolved(_search(replica, edits) for edits in WORKLOADS):
         return failure
     nodes = _nodes(replica, WORKLOADS[0])
-    return simulate(partial(Simulation, nodes, seed=1, latency=(0.002, 0.02), watch=("price",)), _change_price)
+    create = partial(Simulation, nodes, seed=1, latency=(0.002, 0.02), watch=("price",))
+    return simulate(create, _change_price, Traffic.PERIODIC)
 
 
 def _nodes(replica: type[Replica], edits: Edits) -> dict[str, type[Node]]:

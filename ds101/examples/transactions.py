@@ -13,7 +13,7 @@ from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw.page import stack_diagrams
 from ds101.draw.picture import Picture
 from ds101.draw.style import recolored
-from ds101.examples.exercise import Outcome, first_unsolved, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, simulate
 from ds101.history import Operation
 from ds101.history import Outcome as CallOutcome
 from ds101.model.messages import Message
@@ -198,7 +198,7 @@ def recovers_safely(coordinator: type[Node], participant: type[Node]) -> Outcome
     """
     nodes = {"coordinator": coordinator, **dict.fromkeys(BANKS, participant)}
     create = partial(Simulation, nodes, seed=1, latency=LATENCY)
-    outcomes = [simulate(create, partial(_crash_and_restart, case)) for case in RECOVERY_CASES]
+    outcomes = [simulate(create, partial(_crash_and_restart, case), Traffic.PERIODIC) for case in RECOVERY_CASES]
     return first_unsolved(outcomes) or outcomes[0]
 
 
