@@ -121,11 +121,13 @@ def test_a_busy_node_receives_the_message_of_a_closed_socket(tmp_path):
 @needs_closed_owners
 @races_the_kernel
 @pytest.mark.needs("user namespaces")
-def test_a_closed_socket_is_served_in_a_user_namespace():
+def test_a_closed_socket_is_served_in_a_user_namespace(tmp_path):
     test = f"{__file__}::test_a_busy_node_receives_the_message_of_a_closed_socket"
-    command = ["unshare", "-r", sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", test]
+    # By default, pytest would remove the folders of earlier runs, where a namespace cannot touch other users' files.
+    options = ["-q", "-p", "no:cacheprovider", f"--basetemp={tmp_path / 'child'}"]
+    command = ["unshare", "-r", sys.executable, "-m", "pytest", *options, test]
     child = subprocess.run(command, capture_output=True, text=True, timeout=4 * TIMEOUT)
-    assert child.returncode == 0, child.stdout
+    assert child.returncode == 0, child.stdout + child.stderr
 
 
 @pytest.mark.needs("user namespaces")
