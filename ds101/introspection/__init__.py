@@ -13,6 +13,7 @@
 - state.py             the values that a node's attributes may hold
 - iterators.py         pickling for `itertools.count` and `itertools.cycle`
 - shared_variables.py  all places outside a node in which its code can keep a value
+- cached_calls.py      the entries of an `lru_cache`, which are among those places
 - substitutes.py       replacements for the clocks and generators that such code can reach
 - real_inputs.py       notices the clocks and generators that have no substitute, such as a library's
 - reading_flow.py      follows a reading of a clock or a generator to the conditions that it decides

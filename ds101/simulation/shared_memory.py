@@ -89,6 +89,8 @@ class SharedMemoryWatch:
         self._periods += 1
         self._before = []
         with suppress(Exception):  # Another thread may be changing a collection. The next period compares it again.
+            for call in self.program.new_cached_calls():  # The script may have made these calls, and any changes.
+                self.program.add_cached_result(call)
             if self._periods.bit_count() == 1:
                 self.program.add_replaced_values()
                 probes = self.program.probes
@@ -99,9 +101,12 @@ class SharedMemoryWatch:
     def end_period(self) -> None:
         """Note what the handlers have changed, before the user's script can change anything itself."""
         readings, self._before = self._before, None
-        if not readings:
+        if readings is None or self.program is None:
             return
         with suppress(Exception):
+            for call in self.program.new_cached_calls():
+                if self.program.add_cached_result(call) and call.was_modified():
+                    self.changed[call.name] = None
             for probe, before in readings:
                 if names := _changes(probe, before):
                     self._changed_probes.add(probe)

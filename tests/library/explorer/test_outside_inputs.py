@@ -154,6 +154,17 @@ VARIABLES = [
         "return id_of(self.id) == 5000",
         "the global `IDS`",
     ),
+    ("import functools\n@functools.cache\ndef ticks(node): return node.ticks", "ticks(self)", "cached_property"),
+    (
+        "import functools\n@functools.cache\ndef firsts(): return {}",
+        "return firsts().setdefault('tick', self.ticks) == 3",
+        "a cached result of firsts",
+    ),
+    (
+        "import contextvars; FIRST = contextvars.ContextVar('first')",
+        "FIRST.set(FIRST.get(self.ticks))\nreturn FIRST.get() == 3",
+        "the global `FIRST`",
+    ),
 ]
 
 
@@ -190,6 +201,11 @@ HARMLESS = [
         "self.storage['day'] = self.day = datetime(2020, 1, 1)\nreturn not isinstance(self.day, datetime)",
     ),
     ("import functools\n@functools.lru_cache\ndef double(n): return [2 * n]", "return double(self.ticks) == [7]"),
+    (
+        "import functools\nclass Limits: most = 7\nLIMITS = Limits()\n@functools.cache\ndef most(of): return of.most",
+        "return self.ticks > most(LIMITS)",
+    ),
+    ("import contextvars; TICK = contextvars.ContextVar('tick')", "with TICK.set(self.ticks): return TICK.get() > 7"),
     ("def double(n, memo={}): return memo.setdefault(n, 2 * n)", "return double(self.ticks) == 7"),
     ("CALLS = 0", "global CALLS\nCALLS += 1\nself.log(1 / CALLS)"),
     ("import itertools; LINES = itertools.count(1)", "self.log(f'line {next(LINES)}')"),

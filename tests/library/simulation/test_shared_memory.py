@@ -85,6 +85,46 @@ def test_the_remedies_are_accepted():
     assert search(server(add))
 
 
+@pytest.mark.parametrize("cache", [functools.cache, functools.lru_cache])
+@pytest.mark.parametrize("first_change", [1, 2])
+def test_a_change_to_a_cached_result_is_refused(cache, first_change):
+    @cache
+    def registry(name):
+        return {"totals": {}}
+
+    def add(node):
+        totals = registry("main")["totals"]
+        return totals.setdefault("all", 1) if node.id == f"n{first_change}" else 0
+
+    with pytest.raises(Mistake, match="a cached result of registry"):
+        totals(server(add))
+
+
+@pytest.mark.parametrize("cache", [functools.cache, functools.lru_cache])
+def test_a_cached_result_is_accepted_if_it_is_only_read_or_belongs_to_one_node(cache):
+    class Settings:
+        def __init__(self):
+            self.step = 1
+
+    @cache
+    def settings():
+        return {"default": Settings()}
+
+    @cache
+    def log_of(node):
+        return []
+
+    def add(node):
+        node.last = settings()["default"].step
+        log_of(node).append(node.last)
+        return sum(log_of(node))
+
+    assert totals(server(add), calls=4) == [1, 1, 2, 2]
+    settings.cache_clear()
+    settings()["default"].step = 2
+    assert totals(server(add), calls=4) == [2, 2, 4, 4]
+
+
 def test_a_helper_that_is_fixed_in_a_later_cell_is_accepted():
     numbers = itertools.count()
 

@@ -5,6 +5,7 @@ from typing import NamedTuple
 ONE_WRITE = "{'ada': [Call('n1', Put(1))], 'bob': [Call('n3', Get())]}"
 ASK_N1 = "{'ada': [Call('n1', Ask('ada'))], 'bob': [Call('n1', Ask('bob'))]}"
 ASK_BOTH = "{'ada': [Call('n1', Ask('ada'))], 'bob': [Call('n2', Ask('bob'))]}"
+ONE_AT_A_TIME = f"n=1, clients={ASK_N1}, network='fifo'"
 ASKING = "unit=60, max_operations=12, operations=[lambda turn: Ask(turn.client)], faults=[PAUSE]"
 
 
@@ -77,6 +78,9 @@ SAMPLES = [
         f"nodes=2, {ASKING}",
         "Ids",
         IdsFromAGlobal="isolates_nodes",
+        IdsFromAContext="isolates_nodes",
+        IdsFromACachedList="isolates_nodes",
     ),
+    Sample("pitfalls", "IdsFromACachedMethod", "unique_answers", False, ONE_AT_A_TIME, "", "probes_inputs"),
     *_family("pitfalls", "descending_order", f"n=1, clients={ASK_N1}", "", "Queue", UnsortedQueue=""),
 ]

@@ -1,15 +1,18 @@
 """Small services whose bugs come from Python itself: clocks, generators, globals and the order of collections."""
 
+import functools
 import itertools
 import logging
 import random
 import sched
 import time
+from contextvars import ContextVar
 
 from ds101 import Message, Node, on
 
 LEASE = 60  # seconds
 COUNTER = itertools.count()
+LAST_ID = ContextVar("last_id", default=0)
 
 
 class Ask(Message):
@@ -95,6 +98,35 @@ class IdsFromAGlobal(Ids):
 
     def next_id(self):
         return str(next(COUNTER))
+
+
+class IdsFromAContext(Ids):
+    def next_id(self):
+        LAST_ID.set(LAST_ID.get() + 1)
+        return str(LAST_ID.get())
+
+
+class IdsFromACachedMethod(Ids):
+    """A real node repeats its first ID, but a copy of the node has nothing in the cache."""
+
+    def next_id(self):
+        self.count += 1
+        return self.label()
+
+    @functools.lru_cache  # noqa: B019 (this is the bug)
+    def label(self):
+        return f"{self.id}-{self.count}"
+
+
+@functools.cache
+def issued():
+    return []
+
+
+class IdsFromACachedList(Ids):
+    def next_id(self):
+        issued().append(self.id)
+        return str(len(issued()))
 
 
 class Queue(Node):
