@@ -10,7 +10,7 @@ from typing import Any
 
 from ds101.introspection.bytecode import nested_code, stored_attributes
 from ds101.introspection.code_transfer import NOT_WALKED, code_in, walk
-from ds101.model.known_names import unknown_name
+from ds101.model.known_names import ATTRIBUTE, defer_name, unknown_name
 from ds101.model.mode import current_mode
 from ds101.model.node import Node
 
@@ -53,9 +53,13 @@ class AttributeNames:
         return {value for value in values if isinstance(value, str)}
 
     def check(self, name: object) -> None:
-        """Raise `Mistake` if no node can ever have this attribute."""
-        if current_mode().checks_names and name not in self.assigned and self.complete:
-            raise unknown_name("node attribute", name, self.assigned)
+        """Raise `Mistake` if no node can ever have this attribute. If the code does not show that, defer the name."""
+        if not current_mode().checks_names or name in self.assigned:
+            return
+        if self.complete:
+            raise unknown_name(ATTRIBUTE, name, self.assigned)
+        if name not in self.strings:
+            defer_name(ATTRIBUTE, name)
 
 
 class ReportingDict(dict[str, Any]):
@@ -63,15 +67,15 @@ class ReportingDict(dict[str, Any]):
 
     def __init__(self, items: Mapping[str, Any], on_missing: Callable[[Any], None]) -> None:
         super().__init__(items)
-        self._on_missing = on_missing
+        self.on_missing = on_missing
 
     def __contains__(self, key: object) -> bool:
         if not super().__contains__(key):
-            self._on_missing(key)
+            self.on_missing(key)
         return super().__contains__(key)
 
     def __missing__(self, key: str) -> Any:
-        self._on_missing(key)
+        self.on_missing(key)
         raise KeyError(key)
 
     def get(self, key: str, default: Any = None) -> Any:

@@ -8,21 +8,24 @@ Traceback (most recent call last):
 ds101.errors.Mistake: There is no client 'adda'. Known names: ada. Check the spelling.
 """
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, fields
 from difflib import get_close_matches
+from enum import Enum
 from typing import Any
 
 from ds101.errors import Mistake
 from ds101.event import by_number, listed
 from ds101.model.messages import Message, Timer, with_subclasses
+from ds101.model.mode import current_mode
 
 NODE = "node"
 CLIENT = "client"
 PARTICIPANT = "node or client"
 EXACT_TYPE = "exact type"  # The role of a class in a query, which does not match its subclasses.
+ATTRIBUTE = "node attribute"
 MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
 _deferred: ContextVar[set[tuple[str, Any]] | None] = ContextVar("deferred", default=None)
 
@@ -96,6 +99,12 @@ def attribute_list(option: str, value: Any) -> tuple[str, ...]:
     return names
 
 
+def defer_name(role: str, name: object) -> None:
+    """Leave a name to the caller of `deferring_unknown_names`, if there is one."""
+    if (deferred := _deferred.get()) is not None:
+        deferred.add((role, name))
+
+
 def names_are_deferred() -> bool:
     """Return whether the caller is inside `deferring_unknown_names`, where one run cannot show that a name is wrong."""
     return _deferred.get() is not None
@@ -131,6 +140,33 @@ def type_name(kind: Any, known: Collection[str], *, timers: bool = True) -> str:
     if kind not in known and all(cls.__name__ != kind for base in bases for cls in with_subclasses(base)[1:]):
         raise unknown_name(category, kind, known)
     return kind
+
+
+def has_fields(message: Any, values: Mapping[str, Any]) -> bool:
+    """Return whether a message has these field values.
+
+    Raises:
+        Mistake: If a value differs only in its type, as "done" does from `Status.DONE`, and so would never match.
+    """
+    for name, wanted in values.items():
+        actual = getattr(message, name)
+        if actual == wanted:
+            continue
+        if _resembles(actual, wanted) and current_mode().checks_names:
+            raise Mistake(
+                f"{name}={wanted!r} does not match {message!r}, because the types differ. "
+                "Pass a value of the field's own type."
+            )
+        return False
+    return True
+
+
+def _resembles(first: Any, second: Any) -> bool:
+    if isinstance(first, list | tuple) and isinstance(second, list | tuple):
+        pairs = zip(first, second, strict=False)
+        return len(first) == len(second) and all(one == other or _resembles(one, other) for one, other in pairs)
+    member, other = (first, second) if isinstance(first, Enum) else (second, first)
+    return isinstance(member, Enum) and other in (member.value, member.name, str(member.name).lower())
 
 
 def check_field_names(names: Iterable[str], classes: Collection[type[Any]]) -> None:

@@ -96,7 +96,7 @@ def trial_check(check: Checks, allow_exceptions: bool) -> Check:
 
 def _stated(check: Check, run: Run) -> CheckResult:
     """Apply a check. If its result states no property, use the check's docstring."""
-    answer = evaluate(check, run)
+    answer = evaluate(check, run._with_own_states())
     return answer if answer.sentence else replace(answer, sentence=_summary(check))
 
 

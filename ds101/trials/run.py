@@ -1,14 +1,16 @@
 """`Run`, the result of running a trial."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Concatenate, NamedTuple
 
 from ds101.errors import NodeError
 from ds101.event import NOT_KEPT
 from ds101.history import History
-from ds101.model.known_names import check_field_names, type_name
+from ds101.model.attribute_names import ReportingDict
+from ds101.model.known_names import check_field_names, has_fields, type_name
 from ds101.model.messages import Message, TypeRegistry
 from ds101.model.mode import current_mode
 from ds101.model.node import Node
@@ -113,7 +115,8 @@ class Run:
             An iterator over the matching messages, which is false if there are none left.
 
         Raises:
-            Mistake: If there is no such message type or field, or if only subclasses of the type were sent.
+            Mistake: If there is no such message type or field, if only subclasses of the type were sent, or if a
+                value differs from a field's only in its type.
         """
         messages = {name: cls for name, cls in self.types.items() if issubclass(cls, Message)}
         name = type_name(kind, messages, timers=False)
@@ -129,7 +132,7 @@ class Run:
             # Only a lab's stage on real processes omits the fields of long messages. `Trial.run` keeps them.
             if event.kind == "send" and event.type == kind and NOT_KEPT not in event.body:
                 body = self.types.decode({"type": event.type, "body": dict(event.body)})
-                if all(getattr(body, name) == value for name, value in fields.items()):
+                if has_fields(body, fields):
                     yield Sent(event.src, event.dst, body, event)
 
     def analysis[**Options, Result](
@@ -155,6 +158,16 @@ class Run:
     def _analyses(self) -> dict[object, Any]:
         # This is not a field, because a copy that `replace` makes with a different trace needs its own results.
         return {}
+
+    def _with_own_states(self) -> Run:
+        """Return a copy for a check, so that a `pop` or `sort` in it cannot change what a later check sees."""
+        states = {
+            node: ReportingDict(deepcopy(state), state.on_missing) if isinstance(state, ReportingDict) else state
+            for node, state in self.states.items()
+        }
+        copy = replace(self, states=states)
+        vars(copy)["_analyses"] = self._analyses
+        return copy
 
     @property
     def is_simulated(self) -> bool:

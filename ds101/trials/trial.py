@@ -296,11 +296,12 @@ class Trial:
         return [self.faults.seconds, [[step.at, step.verb, step.arguments, step.fault] for step in self.faults.steps]]
 
     def __repr__(self) -> str:
+        nodes = "named nodes" if self.n is None else f"{self.n} nodes"
         if self.script is not None:
-            return f"<trial: {self.n} nodes, seed {self.seed}, a script of {len(self.script.steps)} steps>"
+            return f"<trial: {nodes}, seed {self.seed}, a script of {len(self.script.steps)} steps>"
         faults = len(self.faults.faults)
         return (
-            f"<trial: {self.n} nodes, seed {self.seed}, {self.seconds:g} s, "
+            f"<trial: {nodes}, seed {self.seed}, {self.seconds:g} s, "
             f"{self.operations} operations, {faults} fault{'' if faults == 1 else 's'}>"
         )
 

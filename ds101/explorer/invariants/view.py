@@ -26,7 +26,7 @@ from ds101.explorer.spaces.space import Fields, Space, State
 from ds101.history import History
 from ds101.model.attribute_names import ReportingDict
 from ds101.model.frozen import freeze
-from ds101.model.known_names import unknown_name
+from ds101.model.known_names import has_fields, unknown_name
 from ds101.model.messages import Message
 
 Access = tuple[str, Any]  # The part of the state that was read.
@@ -207,17 +207,13 @@ class View:
             The matching messages, sorted by sender, receiver and type.
 
         Raises:
-            Mistake: If there is no such message type or field.
+            Mistake: If there is no such message type or field, or if a value differs from a field's only in its type.
         """
         name = self._reader.audit.message_type(kind, having)
         if not self._reader.space.features.sent:
             raise self._reader.restart_for("sent")
         messages = self._reader.sent(self._access("sent", name), self._copies_of(name))
-        return [
-            message
-            for message in messages
-            if all(getattr(message.body, field) == value for field, value in having.items())
-        ]
+        return [message for message in messages if has_fields(message.body, having)]
 
     def _copies_of(self, type_name: str | None) -> Mapping[int, int]:
         space = self._reader.space

@@ -19,7 +19,7 @@ def decisive_steps(run: Run, check: Check, violation: Trace | None) -> set[str]:
     If `violation` has the events up to the first violation, that event's step and the one that it contradicts are
     included too. Each step is given by the ID of the event that triggers it.
     """
-    states = {node: _RecordingState(state) for node, state in run.states.items()}
+    states = {node: _RecordingState(state) for node, state in run._with_own_states().states.items()}
     answer = evaluate(check, replace(run, states=states))
     last_changes = {}
     for event in run.trace:

@@ -37,7 +37,7 @@ def test_each_trial_runs_once_for_all_checks():
     first, second = [], []
     found = first_failure(Echo, [lambda run: not first.append(run), lambda run: not second.append(run)], TRIALS)
     assert found
-    assert list(map(id, first)) == list(map(id, second))
+    assert [id(run.trace) for run in first] == [id(run.trace) for run in second]
     assert found.tried == len(first) == 2
     assert found.evidence == first_failure(Echo, always, TRIALS).evidence
 
