@@ -182,6 +182,12 @@ class _LiveCheck:
         return card if card.news or card.status is Status.WORKS else replace(card, news=self._news)
 
 
+def replace_known_points(points: Mapping[str, dict[str, int]]) -> None:
+    """Replace the points of all earlier checks, by lab. Only an editor can tell which code has changed since."""
+    _points.clear()
+    _points.update(points)
+
+
 def _record_points(report: Report) -> dict[str, int]:
     """Remember the points of a check in a notebook or a script, and return all that are known for its lab."""
     if report.replayed or report.command:  # The command knows only the file that it checks.

@@ -6,8 +6,11 @@ The extension stores a fingerprint in the output that has a check's points or ve
 import ast
 import hashlib
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
+from ds101.reports.results import POINTS_KEY
+from ds101.result_metadata import check_order
 from ds101.workbench.selection import Selection
 
 # If the same code ever gets another fingerprint, rename this key here and in `workbench/src/results.ts`.
@@ -30,6 +33,20 @@ def has_changed(cells: list[dict[str, Any]], check: int) -> bool:
     """Return whether a check's saved result is known to be about other code. Older results have no fingerprint."""
     saved = (output.get("metadata", {}).get(FINGERPRINT_KEY) for output in cells[check].get("outputs", ()))
     return any(value != fingerprint(cells, check) for value in saved if value)
+
+
+def points_on_page(cells: list[dict[str, Any]]) -> dict[str, dict[str, int]]:
+    """Return the latest points in a page's `scores`, by lab and title. A result about other code counts as 0."""
+    cells = [cell | {"outputs": cell.get("scores", [])} for cell in cells]
+    points: dict[str, dict[str, int]] = {}
+    for index in sorted(range(len(cells)), key=lambda index: check_order(cells[index])):
+        with suppress(ValueError, LookupError, TypeError, AttributeError):  # Damaged metadata must not prevent a check.
+            for output in cells[index]["outputs"]:
+                is_current = not has_changed(cells, index)
+                for lab, earned in output["metadata"][POINTS_KEY].items():
+                    counted = {title: int(value) if is_current else 0 for title, value in earned.items()}
+                    points.setdefault(lab, {}).update(counted)
+    return points
 
 
 class _NeededCode(Selection):

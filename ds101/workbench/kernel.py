@@ -23,9 +23,10 @@ from IPython.display import JSON
 from ds101.checking.old_code import CODE_IS_CURRENT, CellRun, watch_cells
 from ds101.introspection.cell_syntax import RUN_FILE
 from ds101.labs.passed_tasks import collecting_passes
+from ds101.reports.display import replace_known_points
 from ds101.workbench.chapters import ChapterSelection
 from ds101.workbench.executed_code import as_executed
-from ds101.workbench.fingerprints import fingerprint
+from ds101.workbench.fingerprints import fingerprint, points_on_page
 from ds101.workbench.searches import Searches
 from ds101.workbench.selection import Selection
 
@@ -53,6 +54,7 @@ def plan(request: str) -> JSON:
     kept = selection.kept if isinstance(selection, ChapterSelection) else ()
     _namespace_of(shell).reset({arguments["cells"][index]["id"]: nodes for index, nodes in steps.items()}, kept)
     reply: dict[str, Any] = {"steps": [{"cell": index, "isWhole": nodes is None} for index, nodes in steps.items()]}
+    replace_known_points(points_on_page(arguments["cells"]))
     if not is_ordinary:
         reply["fingerprint"] = fingerprint(arguments["cells"], arguments["check"])
     if note := selection.note:
@@ -80,6 +82,7 @@ def identify_code(request: str) -> JSON:
 def current_fingerprints(request: str) -> JSON:
     """Return the fingerprint of the code on the screen for each of the `checks` among a request's `cells`."""
     arguments = json.loads(request)
+    replace_known_points(points_on_page(arguments["cells"]))  # The next check may run without a plan.
     fingerprints = [fingerprint(arguments["cells"], check) for check in arguments["checks"]]
     return JSON(fingerprints)  # type: ignore[no-untyped-call]
 

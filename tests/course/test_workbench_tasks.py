@@ -86,6 +86,17 @@ def test_every_exercise_is_found_even_without_its_marker_or_with_a_syntax_error(
         assert [exercise["unedited"] for exercise in exercises] == [[not old]] * count
 
 
+@pytest.mark.parametrize("answer_type", ["code", "markdown"])
+def test_a_class_in_a_text_cell_is_an_answer_only_if_no_code_cell_has_it(ask, answer_type):
+    (chapter,) = notebooks("course/00*.ipynb")
+    (answer,) = [cell for cell in chapter["cells"] if cell["cell_type"] == "code" and is_answer(cell["source"])]
+    expected = ask(notebooks=[chapter])
+    answer["cell_type"] = answer_type
+    if answer_type == "code":
+        chapter["cells"][0]["source"] += f"\n{answer['source']}"
+    assert ask(notebooks=[chapter])[0][0]["unedited"] == expected[0][0]["unedited"]
+
+
 def test_the_exercise_on_real_servers_is_left_to_the_reader(ask):
     assert ask(notebooks=notebooks("course/16*.ipynb")) == [[]]
 

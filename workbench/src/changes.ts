@@ -23,7 +23,10 @@ export class Changes {
     private readonly onChange: () => void,
   ) {
     tab.content.modelContentChanged.connect(this.schedule, this);
-    tab.sessionContext.statusChanged.connect(this.schedule, this);
+    tab.sessionContext.statusChanged.connect((_, status) => {
+      if (status.endsWith("restarting")) this.compared = ""; // The new kernel must learn which points still count.
+      this.schedule();
+    }, this);
     this.schedule();
   }
 

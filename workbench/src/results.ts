@@ -26,6 +26,12 @@ const isResult = ({ metadata }: { metadata: object }) => "ds101_points" in metad
 /** Returns whether a cell's outputs record points or the verdict of an exercise. */
 export const hasResult = (cell: Cell): cell is CodeCell => isCode(cell) && outputsOf(cell).some(isResult);
 
+/** Returns the outputs that record a cell's points, with only their metadata. */
+export function scoresIn(cell: Cell): object[] {
+  const outputs = isCode(cell) ? outputsOf(cell) : [];
+  return outputs.flatMap(({ metadata }) => ("ds101_points" in metadata ? { metadata } : []));
+}
+
 /** Returns the hash of the code that a cell's result is about, if it records one. */
 export function fingerprintIn(cell: Cell): unknown {
   if (cell.isDisposed || !isCode(cell)) return undefined;

@@ -7,6 +7,7 @@ import nbformat
 import pytest
 from jupyterlab_session import choose, open_path, restart_kernel, saved
 from nbformat.v4 import new_code_cell, new_output
+from paths import ROOT
 from playwright.sync_api import expect
 from rare_bugs import solution
 from survivors import eventually
@@ -356,3 +357,25 @@ def test_the_home_page_marks_a_task_that_has_changed_since_its_check(address, pa
     assert not note_after_check_by_hand(lab, clone)
     lab.load()  # Code that ran before the page was loaded still counts.
     assert not note_after_check_by_hand(lab, clone)
+
+
+def test_a_lab_is_not_complete_while_an_earlier_answer_differs_from_its_checked_code(address, page, clone):
+    lab = OpenLab(page, address, clone, "lab05")
+    solved = nbformat.read(ROOT / "solutions" / lab.file.parent.name / lab.file.name, as_version=4)
+
+    def write(line):
+        lab.enter(line)
+        lab.write(next(cell.source for cell in solved.cells if f"\n{line}" in f"\n{cell.source}"))
+
+    write("class VectorClock")
+    for line in ("class LamportClock", "def relation", "def total_order", "class CausalBroadcast"):
+        write(line)
+        lab.check()
+        lab.expect_state("complete")
+    expect(lab.panel).to_contain_text("Lab: 24 of 24")
+    lab.enter("def relation")
+    lab.write("def relation(a, b): return 'before'")
+    lab.enter("class CausalBroadcast")
+    lab.check()
+    expect(lab.panel).to_contain_text("Lab: 18 of 24")
+    expect(lab.panel).not_to_contain_text("Lab complete")

@@ -1,14 +1,18 @@
 """The progress counts the latest result of a task or an exercise, and notices that its code has changed."""
 
+import json
+
 import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 
 from ds101.labs.specification import find_lab
+from ds101.reports import display
 from ds101.reports.results import POINTS_KEY
 from ds101.result_metadata import SOLVED_KEY, TIME_KEY
 from ds101.student_copy.progress import lab_copies, progress
 from ds101.workbench.fingerprints import FINGERPRINT_KEY, fingerprint
+from ds101.workbench.kernel import current_fingerprints
 
 FIRST = find_lab("lab01").properties[0]
 SOURCES = [
@@ -57,6 +61,17 @@ def test_a_change_in_needed_code_is_marked_unless_the_result_has_no_fingerprint(
 )
 def test_comments_and_the_code_of_other_tasks_cause_no_warning(tmp_path, old, new):
     assert not progress_after(tmp_path, old, new, {FINGERPRINT_KEY: SAVED}).note
+
+
+@pytest.mark.parametrize(("new", "expected"), [("0", 0), ("len(text)  # A comment", FIRST.points)])
+def test_the_next_card_counts_an_earlier_task_only_if_the_page_still_has_its_code(monkeypatch, new, expected):
+    monkeypatch.setattr(display, "_points", {"lab01": {FIRST.title: FIRST.points, "a cleared result": 1}})
+    cells = [new_code_cell(source.replace("header(len(text))", f"header(\n{new}\n)")) for source in SOURCES]
+    score = {"metadata": {POINTS_KEY: {"lab01": {FIRST.title: FIRST.points}}, FINGERPRINT_KEY: SAVED}}
+    cells[CHECK]["scores"] = [score]
+    cells[0]["scores"] = [{"metadata": {POINTS_KEY: "damaged"}}]
+    current_fingerprints(json.dumps({"cells": cells, "checks": [CHECK]}))
+    assert display._points == {"lab01": {FIRST.title: expected}}
 
 
 def saved_check(source, count, metadata, text=""):
