@@ -1,8 +1,10 @@
 """Derive each version's `timestamp.txt` from the observations of archives and worksheets."""
 
+from bisect import insort_left
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import UTC, datetime, tzinfo
+from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
@@ -20,7 +22,7 @@ from autograder.grading.submissions.time_pairing import Archive, Sheet, Timing, 
 from autograder.grading.submissions.time_record import TimeRecord, read_record, stated_time, write_record
 
 INHERITED = "inherited"  # The name of the work whose time a release up to 2.0 recorded.
-LONG_AGO = datetime(2000, 1, 1)
+LONG_AGO = datetime(2000, 1, 1)  # The `read` of an observation that restates such a time.
 
 
 class Change(NamedTuple):
@@ -67,9 +69,9 @@ def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Ite
             continue
         rule = deadlines.rule(lab, "") or deadlines.rule(lab, upload.owners[0])
         zone = rule.local_zone if rule else UTC
-        if upload.timestamp and all(row.work != INHERITED for row in archives):
+        if upload.timestamp and all(row.read != LONG_AGO for row in archives):
             for row in _inherit(directory, upload, participant, zone):
-                (archives if row.work else sheets).insert(0, directory.session.merge(row))
+                insort_left(archives if row.work else sheets, directory.session.merge(row), key=attrgetter("saved"))
         timings = _timings(archives, sheets, zone)
         for owner in upload.owners:
             history = read_history(course, owner, lab)
@@ -94,17 +96,26 @@ def record_of(upload: Upload, folder: Path) -> TimeRecord | None:
     return record
 
 
+def inherited_time(upload: Upload) -> datetime:
+    """Return the time, in UTC, of an upload that has a `timestamp` from a release up to 2.0."""
+    return datetime.fromisoformat(upload.timestamp.strip().removesuffix(" UTC"))
+
+
 def _inherit(
     directory: Directory, upload: Upload, participant: Participant | None, zone: tzinfo
 ) -> Iterator[Observation]:
-    """Restate a time that a release up to 2.0 recorded, as the LMS stated it, so that it follows a change of zone."""
-    stated = datetime.fromisoformat(upload.timestamp.strip().replace(" UTC", "Z")).astimezone(zone).replace(tzinfo=None)
+    """Restate a time that a release up to 2.0 recorded, as the LMS stated it, so that it follows a change of zone.
+
+    Those releases did not record when a file was downloaded, but that cannot have been before the time that it states.
+    """
+    submitted = inherited_time(upload)
+    stated = submitted.replace(tzinfo=UTC).astimezone(zone).replace(tzinfo=None)
     receipt = directory.receipt(upload)
     time = (receipt and receipt.submitted) or stated.isoformat()
-    yield Observation(upload.lab, upload.system, upload.number, INHERITED, time, LONG_AGO, LONG_AGO)
+    yield Observation(upload.lab, upload.system, upload.number, INHERITED, time, submitted, LONG_AGO)
     if upload.system == MOODLE and participant and participant.submitted:
         time = participant.submitted.isoformat()
-        yield Observation(upload.lab, MOODLE, participant.number, "", time, LONG_AGO, LONG_AGO)
+        yield Observation(upload.lab, MOODLE, participant.number, "", time, submitted, LONG_AGO)
 
 
 def _timings(archives: list[Observation], sheets: list[Observation], zone: tzinfo) -> dict[str, Timing]:

@@ -1,6 +1,7 @@
 """The times in a course that ds101 2.0.0 collected and graded stay as they are, until a new fact changes them."""
 
 import tarfile
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -54,6 +55,25 @@ def test_no_command_changes_a_grade_or_a_time(course: Course) -> None:
     same_work = (course.folder("submitted") / "ann" / LAB / NOTEBOOK).read_bytes()  # Today's lab has another text.
     collect_files(course, {moodle("Ann Test", 801): same_work, moodle("Cy Test", 803): same_work})
     enroll(course, WORKSHEET.format(12), LAB)
+    assert (finals(course), timestamps(course)) == (GRADES, before)
+
+
+@pytest.mark.parametrize("commands", ["current", "old", "sheet", "old sheet", "sheet old", "current sheet old current"])
+def test_earlier_downloads_change_nothing_even_as_the_first_command(course: Course, commands: str) -> None:
+    submitted, before = course.folder("submitted"), timestamps(course)
+    current = {
+        moodle(f"{name} Test", number): (submitted / name.lower() / LAB / NOTEBOOK).read_bytes()
+        for name, number in (("Ben", 802), ("Cy", 803))
+    }
+    replaced = (submitted / ".replaced/ben" / f"{LAB}.1" / LAB / NOTEBOOK).read_bytes()
+    saved = datetime(2020, 10, 13, 8, tzinfo=UTC).timestamp()  # before Ben's second upload
+    for command in commands.split():
+        if command == "current":
+            collect_files(course, current)
+        elif command == "old":
+            collect_files(course, {moodle("Ben Test", 802): replaced}, saved=saved)
+        else:
+            enroll(course, WORKSHEET.format(12).replace("801,Ann", "802,Ben"), LAB, saved=saved)
     assert (finals(course), timestamps(course)) == (GRADES, before)
 
 
