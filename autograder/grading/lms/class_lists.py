@@ -54,7 +54,7 @@ SUMMARY_LABEL = re.compile(
 # The word after the points is the column's grading schema, such as Score, Letter or Percentage.
 BLACKBOARD_TITLE = re.compile(r"(.*) \[Total Pts: (?!0 Text\])([\d.,]+)(?: .*)?\] ?\|\d+", re.IGNORECASE)
 COLUMN_ID = re.compile(r"[(|](\d+)\)?\s*$")  # at the end of a title in Canvas or Blackboard
-EXTENSION = re.compile(r"Extension granted until:? (.*?)(?: - |$)")  # A status has several parts, joined by dashes.
+EXTENSION = re.compile(r"Extension granted until:? (.*?)(?: - | -$|$)")  # Dashes join the parts of a status.
 EXCUSED = ("ex", "excused", "exempt")
 
 

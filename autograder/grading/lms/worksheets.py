@@ -12,7 +12,7 @@ UNKNOWN_LAB = "?"
 
 
 def assign_worksheets(directory: Directory) -> None:
-    """Assign each worksheet whose lab is unknown to the only lab whose uploads have the same numbers and names."""
+    """Assign each worksheet whose lab is unknown to the only lab that has the same numbers for the same people."""
     participants = directory.participants()
     sheets: dict[str, dict[str, Participant]] = defaultdict(dict)
     for (lab, number), row in participants.items():
@@ -23,6 +23,9 @@ def assign_worksheets(directory: Directory) -> None:
         for upload in directory.uploads:
             if upload.system == MOODLE and upload.number in sheet:
                 fits[upload.lab].append(sheet[upload.number].fits(upload))
+        for (lab, number), row in participants.items():  # A group's upload has no participant's number.
+            if number in sheet and row.name and not lab.startswith(UNKNOWN_LAB):  # Anonymous rows have no name.
+                fits[lab].append(sheet[number].student == row.student)
         labs = [lab for lab, results in fits.items() if 2 * sum(results) > len(results)]
         if len(labs) == 1:
             for row in sheet.values():

@@ -23,6 +23,7 @@ from autograder.grading.submissions.group_copies import outdated_copies
 from autograder.grading.submissions.history import read_history
 from autograder.grading.submissions.late_days import (
     Usage,
+    all_excused,
     doubtful_lateness,
     spend,
     spending_order,
@@ -125,7 +126,7 @@ def _lab_results(course: Course, deadlines: Deadlines, lab: str) -> LabResults:
     unsettled: dict[str, SubmittedAssignment | None] = dict.fromkeys(standings)
     lateness: dict[str, Collection[int]] = {}
     with open_directory(course) as directory:
-        graded = submissions_with_grades(directory.session, lab)
+        graded, excused = submissions_with_grades(directory.session, lab), all_excused(directory, deadlines, lab)
         for student, doubt in penalty_holds(directory, deadlines, lab).items():
             doubts[student].append(doubt)
         for student in outdated_copies(directory, lab):
@@ -150,7 +151,7 @@ def _lab_results(course: Course, deadlines: Deadlines, lab: str) -> LabResults:
                 is_final=not (doubts[student] or any(grade.needs_manual_grade for grade in grades)),
                 reason=" ".join(dict.fromkeys([*doubts[student], *checks])),
                 raw=raw,
-                penalty=sum(_penalty(directory, deadlines, lab, notebook) for notebook in notebooks),
+                penalty=sum(_penalty(directory, deadlines, lab, notebook, excused) for notebook in notebooks),
                 maximum=float(submission.max_score or 0.0),
             )
         left = {}
@@ -187,9 +188,13 @@ def _days_that_count(days: int, raw: float, grades: list[Grade]) -> set[int]:
     return {days} if any(grade.score > 0 for grade in decided) else {0, days}
 
 
-def _penalty(directory: Directory, deadlines: Deadlines, lab: str, notebook: SubmittedNotebook) -> float:
+def _penalty(
+    directory: Directory, deadlines: Deadlines, lab: str, notebook: SubmittedNotebook, excused: set[str]
+) -> float:
     student = notebook.assignment.student_id
-    if deadlines.leaves_to_nbgrader(lab, student):
+    if student in excused:
+        notebook.late_submission_penalty = None
+    elif deadlines.leaves_to_nbgrader(lab, student):
         refresh_plugin_penalty(directory.session, directory.course, notebook)
     else:
         set_penalty(notebook, deadlines.rule(lab, student), min(deadlines.account(student).balances))

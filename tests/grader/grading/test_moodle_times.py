@@ -148,6 +148,29 @@ def test_a_group_has_the_time_of_its_members(course: Course) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("ending", ["", " - "])
+def test_a_groups_later_worksheet_is_recognized_by_its_numbers(course: Course, ending: str) -> None:
+    saved = time.time()
+    table = (
+        "Identifier,Full name,Group,Status,Last modified (submission)\n"
+        'Participant 803,Ida Vogl,Red,"{}","15 October 2020, 9:00 PM"\n'
+    )
+    enroll(course, table.format(SUBMITTED), LAB, saved=saved)
+    collect_files(course, {moodle("Red", 7): 4}, saved=saved)
+    enroll(course, table.format(EXTENDED + ending), saved=saved + 1)
+    assert graded(course) == "4"
+
+
+@pytest.mark.slow
+def test_an_excused_student_has_no_penalty(course: Course) -> None:
+    download(course, 4, 15)
+    set_deadlines(course, DEADLINES.replace("day\n", "day,status\n") + "lab01,ida,,,,excused\n")
+    assert graded(course) == "4"
+    set_deadlines(course, DEADLINES)
+    assert result(course) == "2.8"
+
+
+@pytest.mark.slow
 def test_the_students_who_need_the_same_step_share_one_message(course: Course) -> None:
     worksheet(course, 10)
     collect_files(course, {moodle("Ida Vogl", 803): 4, moodle("Ben Kim", 804): 4})

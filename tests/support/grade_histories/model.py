@@ -163,7 +163,7 @@ class Submission:
 
     def total(self, student, policy, version, balance):
         scores = self.scores(student, policy, version.work)
-        percent = policy.lateness(student, version.upload, balance).percent
+        percent = 0 if policy.is_excused(student) else policy.lateness(student, version.upload, balance).percent
         return None if None in scores else sum(scores) * (100 - percent) / 100
 
     def latest(self):
