@@ -18,7 +18,7 @@ from autograder.grading.gradebook.score_validation import question_key
 from autograder.grading.gradebook.submission_times import first_graded
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.lms.placement import folder_errors
-from autograder.grading.submissions.best_version import rank_versions, recorded_scores, work_of
+from autograder.grading.submissions.best_version import rank_versions, recorded_scores, version_doubt, work_of
 from autograder.grading.submissions.history import LATEST, History, Score, read_history, version_folder, write_history
 from autograder.grading.submissions.prepare import Prepared, Refused, prepare, submission_of
 from autograder.grading.workers.interface import RESUME_HINT, ClusterError, NoResult, Workers
@@ -62,12 +62,13 @@ def choose_versions(
     return changed, scored
 
 
-def unchosen(source: Source, students: Sequence[str]) -> list[str]:
+def unchosen(source: Source, deadlines: Deadlines, students: Sequence[str]) -> list[str]:
     """Return the students whose versions would have to be compared."""
     course = source.course
-    return [
-        name for name in students if course.counts_best and len(read_history(course, name, source.lab).versions) > 1
-    ]
+    with open_directory(course) as directory:
+        rows = submissions_of(directory.session, source.lab) if course.counts_best else []
+        rows = [row for row in rows if row.student_id in students]
+        return [row.student_id for row in rows if version_doubt(directory, deadlines, row)]
 
 
 def earlier_version_notes(source: Source, students: Sequence[str]) -> Iterator[str]:

@@ -95,6 +95,21 @@ def test_a_new_time_zone_never_leaves_a_wrong_penalty(course: Course, is_first_c
     assert finals(course)["ann"] == ("held" if is_first_command else "4")
 
 
+def test_a_settled_choice_of_the_best_version_does_not_wait_for_a_regrade(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def is_waiting() -> bool:
+        with monkeypatch.context() as stricter:
+            for versions in (VERSIONS, LAST_STRICTER_VERSIONS):
+                stricter.setitem(versions, "lab01", 7)
+            return "Not graded: ben" in grade(course)
+
+    course.config.Ds101.submission = "best"
+    assert is_waiting()
+    grade(course)
+    assert not is_waiting()
+
+
 def test_attempts_that_may_not_have_been_stored_are_reported_until_they_are_collected(course: Course) -> None:
     def is_reported() -> bool:
         return f"a better attempt of gus in {LAB} may be missing" in "".join(hold_warnings(course))
