@@ -8,6 +8,7 @@ import os
 import signal
 import socket
 import sys
+import threading
 from contextlib import suppress
 
 from ds101.errors import LaunchError, Mistake
@@ -15,13 +16,14 @@ from ds101.processes import child
 from ds101.processes.output import OWNS
 
 MARKER_PREFIX = "DS101_FAMILY_"
+START_EVENTS = frozenset({"subprocess.Popen", "os.system", "os.posix_spawn", "os.spawn", "os.fork", "os.forkpty"})
 OFTEN_IGNORED = ("SIGINT", "SIGQUIT", "SIGTERM", "SIGHUP")  # by ds101, or by whatever started the caller
 
 
 def own_descendants() -> None:
     """Make every program that this process starts from now on pause, resume and die together with it.
 
-    Call this on the main thread of a process that `spawn` or a `Cluster` started. A second call does nothing.
+    Call this in a process that `spawn` or a `Cluster` started. A second call does nothing.
 
     On Linux and macOS, a descendant escapes if it both leaves the process group and clears its environment. One that
     only leaves the group survives if the caller and the supervisor are killed at the same time.
@@ -36,7 +38,8 @@ def own_descendants() -> None:
         return
     marker = MARKER_PREFIX + os.urandom(8).hex()
     if sys.platform != "win32":
-        _stop_passing_on_ignored_signals()
+        if threading.current_thread() is threading.main_thread():  # No other thread may set a signal handler.
+            _stop_passing_on_ignored_signals()
         os.setpgid(0, 0)
         os.environ[marker] = "1"
         _kill_group_on_exit()
@@ -49,6 +52,20 @@ def own_descendants() -> None:
     if problem:
         raise LaunchError(f"The system does not let ds101 control the programs that this process starts: {problem}")
     child.this_process.owns_descendants = True
+
+
+def own_descendants_on_demand() -> None:
+    """Call `own_descendants` just before this process first starts a program.
+
+    Most processes never do, and each pause and kill of an owner has to search all the processes of the system.
+    """
+    pid = os.getpid()
+
+    def audit(event: str, _arguments: object) -> None:
+        if event in START_EVENTS and os.getpid() == pid:  # A fork inherits the hook, and is a descendant already.
+            own_descendants()
+
+    sys.addaudithook(audit)
 
 
 def _stop_passing_on_ignored_signals() -> None:

@@ -1,6 +1,7 @@
 """A cluster leaks no processes, sockets or memory, and its storage is durable."""
 
 import gc
+import subprocess
 import weakref
 from collections.abc import Callable
 
@@ -93,3 +94,21 @@ def test_closing_one_cluster_leaves_the_others_running() -> None:
     for world in worlds[1:]:
         world.close()
     assert not any(is_alive(process) for process in first)
+
+
+class Started(Message):
+    pid: int
+
+
+class Launcher(Node):
+    @on(Nap)
+    def launch(self, request: Nap, client: str) -> None:
+        self.send(client, Started(subprocess.Popen(["sleep", "60"]).pid))
+
+
+def test_a_program_that_a_node_starts_ends_with_that_node() -> None:
+    with Cluster(Launcher, n=2) as world:
+        first, second = (psutil.Process(world.call(node, Nap(), timeout=30).pid) for node in world.nodes)
+        world.crash("n1")
+        assert (is_alive(first), is_alive(second)) == (False, True)
+    assert not is_alive(second)
