@@ -135,8 +135,12 @@ def type_name(kind: Any, known: Collection[str], *, timers: bool = True) -> str:
     category = "message or timer type" if timers else "message type"
     if isinstance(kind, type) and (kind.__name__ in known or (issubclass(kind, bases) and kind not in bases)):
         return kind.__name__
+    if isinstance(kind, type):
+        raise unknown_name(category, kind.__name__, known)
     if not isinstance(kind, str):
-        raise unknown_name(category, getattr(kind, "__name__", kind), known)
+        raise Mistake(
+            f"{kind!r} is not a {category}. Pass one class or its name. Known names: {listed(sorted(known))}."
+        )
     if kind not in known and all(cls.__name__ != kind for base in bases for cls in with_subclasses(base)[1:]):
         raise unknown_name(category, kind, known)
     return kind
@@ -161,10 +165,18 @@ def has_fields(message: Any, values: Mapping[str, Any]) -> bool:
     return True
 
 
+def refuse_message(other: object) -> None:
+    """Raise `Mistake` if an item of `sent` is being compared with a message, which it would never equal."""
+    if isinstance(other, Message):
+        raise Mistake(f"An item of `sent` never equals {other!r}. Compare its `.body`, which is the message.")
+
+
 def _resembles(first: Any, second: Any) -> bool:
     if isinstance(first, list | tuple) and isinstance(second, list | tuple):
         pairs = zip(first, second, strict=False)
         return len(first) == len(second) and all(one == other or _resembles(one, other) for one, other in pairs)
+    if {type(first), type(second)} == {int, str}:
+        return str(first) == str(second)
     member, other = (first, second) if isinstance(first, Enum) else (second, first)
     return isinstance(member, Enum) and other in (member.value, member.name, str(member.name).lower())
 

@@ -10,7 +10,7 @@ from ds101.errors import NodeError
 from ds101.event import NOT_KEPT
 from ds101.history import History
 from ds101.model.attribute_names import ReportingDict
-from ds101.model.known_names import check_field_names, has_fields, type_name
+from ds101.model.known_names import check_field_names, has_fields, refuse_message, type_name
 from ds101.model.messages import Message, TypeRegistry
 from ds101.model.mode import current_mode
 from ds101.model.node import Node
@@ -29,6 +29,13 @@ class Sent(NamedTuple):
     dst: str
     body: Any
     event: Event
+
+    def __eq__(self, other: object) -> bool:
+        refuse_message(other)
+        return tuple.__eq__(self, other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
 
 
 class Audit(NamedTuple):

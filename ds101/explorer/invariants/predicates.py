@@ -56,7 +56,7 @@ class MemoizedPredicate:
         self.function = function
         self.reader = reader
         self.title = name.replace("_", " ")
-        self.sentence = " ".join((inspect.getdoc(function) or self.title).split("\n\n")[0].split())
+        self.sentence = " ".join((inspect.getdoc(_unwrapped(function)) or self.title).split("\n\n")[0].split())
         self.hint = str(getattr(function, "hint", ""))
         self.was_inconclusive = False
         self.was_exercised = False  # This stays false if a check had nothing to verify in any state.
@@ -191,7 +191,7 @@ def named_predicates(functions: Any, argument: str) -> dict[str, PredicateFuncti
     else:
         is_collection = isinstance(functions, Iterable) and not (isinstance(functions, str) or callable(functions))
         members = functions if is_collection else [functions]
-        pairs = [(getattr(function, "__name__", repr(function)), function) for function in members]
+        pairs = [(getattr(_unwrapped(function), "__name__", repr(function)), function) for function in members]
     named: dict[str, PredicateFunction] = {}
     for name, function in pairs:
         if not callable(function):
@@ -206,3 +206,8 @@ def named_predicates(functions: Any, argument: str) -> dict[str, PredicateFuncti
             unique_name = f"{name} ({number})"
         named[unique_name] = function
     return named
+
+
+def _unwrapped(function: object) -> object:
+    """Return the function behind a `partial`, which has no name and only the docstring of its class."""
+    return function.func if isinstance(function, partial) and "__doc__" not in vars(function) else function

@@ -26,7 +26,7 @@ from ds101.explorer.spaces.space import Fields, Space, State
 from ds101.history import History
 from ds101.model.attribute_names import ReportingDict
 from ds101.model.frozen import freeze
-from ds101.model.known_names import has_fields, unknown_name
+from ds101.model.known_names import has_fields, refuse_message, unknown_name
 from ds101.model.messages import Message
 
 Access = tuple[str, Any]  # The part of the state that was read.
@@ -42,6 +42,12 @@ class Sent:
     src: str
     dst: str
     body: Any
+
+    def __eq__(self, other: object) -> bool:
+        refuse_message(other)
+        if not isinstance(other, Sent):
+            return NotImplemented
+        return (self.src, self.dst, self.body) == (other.src, other.dst, other.body)
 
     def __repr__(self) -> str:
         return f"<{self.src} → {self.dst} {self.body!r}>"

@@ -1,6 +1,7 @@
 """A slip in a check that would make it look at nothing is reported, in trials as in a search."""
 
 from enum import Enum, StrEnum
+from functools import partial
 from unittest.mock import ANY
 
 import pytest
@@ -50,10 +51,38 @@ def in_a_search(check):
 
 
 @pytest.mark.parametrize("engine", [in_trials, in_a_search])
-@pytest.mark.parametrize("fields", [{"status": 1}, {"status": "done"}, {"pairs": [("a", 1)]}, {"pairs": (["a", 1],)}])
+@pytest.mark.parametrize(
+    "fields",
+    [{"status": 1}, {"pairs": (("a", "1"),)}, {"status": "done"}, {"pairs": [("a", 1)]}, {"pairs": (["a", 1],)}],
+)
 def test_a_value_that_differs_from_a_field_only_in_its_type_is_refused(engine, fields):
     with pytest.raises(Mistake, match="the types differ"):
         engine(lambda view: not view.sent(Report, **fields))
+
+
+@pytest.mark.parametrize("engine", [in_trials, in_a_search])
+def test_comparing_a_sent_message_with_its_body_is_refused(engine):
+    report = Report(Status.DONE, Color.RED, (("a", 1),))
+    with pytest.raises(Mistake, match=r"\.body"):
+        engine(lambda view: report not in view.sent(Report))
+    with pytest.raises(Mistake, match=r"\.body"):
+        engine(lambda view: all(sent != report for sent in view.sent(Report)))
+    assert engine(lambda view: all(sent in view.sent(Report) for sent in view.sent(Report)))
+
+
+def test_a_report_names_a_partial_function_after_the_one_that_it_wraps():
+    def few_reports(view, limit):
+        """Few reports are sent."""
+        return len(view.sent(Report)) < limit
+
+    assert "Violated: Few reports are sent" in str(in_a_search(partial(few_reports, limit=1)))
+
+
+@pytest.mark.parametrize("engine", [in_trials, in_a_search])
+@pytest.mark.parametrize("kind", [Report | Message, (Report,), Report(Status.DONE, Color.RED, ())])
+def test_a_query_for_anything_but_one_type_says_what_to_pass(engine, kind):
+    with pytest.raises(Mistake, match="Pass one class"):
+        engine(lambda view: not view.sent(kind))
 
 
 @pytest.mark.parametrize("engine", [in_trials, in_a_search])
