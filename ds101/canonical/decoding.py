@@ -2,12 +2,15 @@
 
 import struct
 from collections.abc import Callable, Iterable
+from functools import lru_cache
+from types import FunctionType
 from typing import Any
 
 from ds101.canonical.form import ATOMS, READ_ONLY, CanonicalValue
 from ds101.canonical.set_history import Reordering
 from ds101.canonical.set_order import perturbed_set
 from ds101.introspection.state import copy_error, frozendict
+from ds101.introspection.user_code import belongs_to_user, is_user_class
 from ds101.model.frozen import ReorderableFrozendict
 
 
@@ -118,11 +121,24 @@ class ProbeDecoder(Decoder):
         return ReorderableFrozendict(obj) if type(obj) is frozendict else obj
 
 
+@lru_cache(maxsize=1_000)
+def has_own_pickling(kind: type) -> bool:
+    """Return whether the user's code decides which attributes of an instance are pickled.
+
+    Such code often leaves out a cache or a counter. A running node is never pickled, so a copy must bypass that code.
+    """
+    if any("__setstate__" in vars(base) and not is_user_class(base) for base in kind.__mro__):
+        return False  # Only this library knows how to restore its part of the object.
+    hooks = (getattr(kind, name, None) for name in ("__getstate__", "__setstate__", "__reduce__", "__reduce_ex__"))
+    return any(type(hook) is FunctionType and belongs_to_user(hook.__code__, hook.__globals__) for hook in hooks)
+
+
 def _set_state(obj: Any, state: Any) -> None:
     """Restore an object's state as `pickle` does. See the documentation of `object.__reduce__`."""
     if state is None:
         return
-    if hasattr(type(obj), "__setstate__"):  # Ask the type, since `__getattr__` may rely on state that is not set yet.
+    kind: type = type(obj)  # Ask the type, since `__getattr__` may rely on state that is not set yet.
+    if hasattr(kind, "__setstate__") and not has_own_pickling(kind):
         obj.__setstate__(state)
         return
     attributes, slots = state if isinstance(state, tuple) and len(state) == 2 else (state, None)

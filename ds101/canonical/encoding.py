@@ -13,7 +13,7 @@ from operator import itemgetter
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Protocol
 
-from ds101.canonical.decoding import Decoder, ProbeDecoder
+from ds101.canonical.decoding import Decoder, ProbeDecoder, has_own_pickling
 from ds101.canonical.form import ATOMS, TAGS, CanonicalValue, in_order
 from ds101.canonical.set_history import ORIGINAL_CODE, ReorderedSet, Reordering, SetHistory
 from ds101.errors import Mistake
@@ -122,6 +122,10 @@ class Codec:
         perturbs_sets = perturbed and self._perturbs_sets
         return Decoder(self._references.find, reverses_dicts, perturbs_sets, reordering).decode(form)
 
+    def is_shared(self, value: Any) -> bool:
+        """Return whether `decode` returns this very object, instead of a copy."""
+        return id(value) in self._references.sentinels
+
     def decode_for_probes(self, form: CanonicalValue) -> Any:
         """Build a fresh value in which even the frozen dicts can be given another order."""
         return ProbeDecoder(self._references.find, reverses_dicts=False, perturbs_sets=False).decode(form)
@@ -147,7 +151,7 @@ class Encoder:
         if kind is tuple:
             return ("t", *map(self.encode, value))
         tag = TAGS.get(kind)
-        if tag is None and self._is_referenced(value):
+        if id(value) in self.references.sentinels or (tag is None and _is_code(value)):
             return ("c", self.references.refer(value))
         if self.tracks(kind):
             if id(value) in self.seen:
@@ -164,11 +168,6 @@ class Encoder:
         else:
             parts = self.elements(value)
         return (tag, value.reason, *parts) if tag.isupper() else (tag, *parts)
-
-    def _is_referenced(self, value: Any) -> bool:
-        if isinstance(value, BuiltinFunctionType):  # This is true of `len`, but also of methods such as `[].append`.
-            return isinstance(value.__self__, ModuleType) or id(value) in self.references.sentinels
-        return isinstance(value, type) or id(value) in self.references.sentinels
 
     def in_sequence(self, values: Collection[Any]) -> Iterable[CanonicalValue]:
         """Encode values in their order. If all of them are atoms, they are returned unchanged."""
@@ -225,8 +224,11 @@ class Encoder:
         if isinstance(reduced, str):
             return ("c", self.references.refer(value))
         constructor, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
+        kind: type = type(value)
+        if has_own_pickling(kind):
+            state = object.__getstate__(value)
         ordered = hasattr(value, "move_to_end")  # The order of an OrderedDict is part of its value.
-        is_tracked = self.tracks(type(value))
+        is_tracked = self.tracks(kind)
         if type(state) is dict and not is_tracked:
             state = dict(state)  # Otherwise, a second reference to the object would make its state an alias.
         pairs_tag = "k" if ordered else "d"
@@ -248,6 +250,12 @@ class Encoder:
         if isinstance(value, set | frozenset):  # A subclass reduces to a list of its elements, in arbitrary order.
             return ("t", ("z", *self.elements(value)))
         return self.encode(tuple(arguments))
+
+
+def _is_code(value: Any) -> bool:
+    if isinstance(value, BuiltinFunctionType):  # This is true of `len`, but also of methods such as `[].append`.
+        return isinstance(value.__self__, ModuleType)
+    return isinstance(value, type)
 
 
 def _reduce(value: Any) -> Any:

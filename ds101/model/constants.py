@@ -19,14 +19,14 @@ Assign `self.LIMITS = ...` when the node starts.
 """
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from copy import copy, deepcopy
 from functools import partial
 from typing import Any, NamedTuple
 
 from ds101.errors import Crash, Mistake
 from ds101.introspection.code_transfer import Reference
-from ds101.introspection.state import IMMUTABLE, MUTABLE, frozendict, has_identity
+from ds101.introspection.state import IMMUTABLE, MUTABLE, contents_of, frozendict, has_identity
 from ds101.model.frozen import FrozenDict, FrozenList, freeze, is_frozen
 from ds101.model.node import Node
 
@@ -52,6 +52,11 @@ class Constants:
         references = list(reached)
         self._constants = [*_globals(references), *_class_attributes([*classes, *_node_classes(references)])]
         self.record()
+
+    def mutable_parts(self) -> list[Any]:
+        """Return the constants and the objects inside them that `check` compares by their contents."""
+        parts = contents_of(tuple(constant.value for constant in self._constants))
+        return [part for part in parts if not isinstance(part, Hashable)]
 
     def record(self) -> None:
         """Accept the current contents."""

@@ -154,9 +154,11 @@ class _Program(Reach):
 
     def _watched_parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
         kind = type(value)
-        if len(self.probes) >= MAX_VARIABLES or issubclass(kind, type(Enum)):  # A `Flag` caches its combinations.
+        if len(self.probes) >= MAX_VARIABLES:
             return
-        if kind is count:
+        if issubclass(kind, type(Enum)):  # The class itself is not watched, because a `Flag` caches its combinations.
+            yield from ((member, name) for member in value.__members__.values())
+        elif kind is count:
             self._add_probe(_Probe(name, lambda: [repr(value)]))
         elif kind.__module__ == "builtins" and hasattr(kind, "__length_hint__"):  # An example is `iter(range(9))`.
             self._add_probe(_Probe(name, lambda: [value.__length_hint__()]))

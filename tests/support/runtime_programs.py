@@ -117,6 +117,11 @@ SHARED_VALUES = {
         "[]",
         "LOG$.items.append(k)\nvalue.append(len(LOG$.items))",
     ),
+    "`seen` of Role0.LEADER": Feature(
+        "import enum\nclass Role$(enum.Enum):\n    LEADER = 1\n    def __init__(self, _):\n        self.seen = []",
+        "[]",
+        "Role$.LEADER.seen.append(k)\nvalue.append(len(Role$.LEADER.seen))",
+    ),
 }
 
 

@@ -71,6 +71,7 @@ class HandlerRunner:
         self.unsupported: list[str] = []  # The reasons that some handler runs could not be explored.
         self.needs_clock_or_draw = False  # Whether the first of those reasons is a `ClockOrDrawError`.
         self.sampled_files: tuple[str, ...] | None = None  # See `RecordingContext.files`.
+        self._latest_node: Node | None = None  # Its entry in a `WeakKeyDictionary` must last until the probes look.
         self._random = ScriptedRandom(0)
         # `Storage` holds pickles and a local state holds canonical values. The same few are converted again and again.
         self._pickled: dict[tuple[CanonicalValue, bool], bytes] = {}
@@ -124,7 +125,7 @@ class HandlerRunner:
         context.files = self.sampled_files
         context.fractions = fractions
         context.intervals = intervals
-        node = new_node(self.node_class, context)
+        node = self._latest_node = new_node(self.node_class, context)
         vars(node).update(self.codec.decode(attributes, perturbed, reordering))
 
         exception: BaseException | None = None

@@ -73,6 +73,7 @@ def with_one_dict_rotated(
     decoded = codec.decode_for_probes(attributes)
     stored = {key: codec.decode_for_probes(form) for key, form in storage}
     dicts = _dicts_within([*decoded.values(), *stored.values()])
+    dicts = [mapping for mapping in dicts if not codec.is_shared(mapping)]  # A constant's order is always the same.
     if sum(map(len, dicts)) <= 2:  # Rotating is then the same as reversing.
         return
     for mapping in dicts[:MAX_ROTATED_DICTS]:

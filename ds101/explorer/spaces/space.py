@@ -155,8 +155,11 @@ class Space:
         self.determinism = DeterminismCheck(dict(classes), order_matters or can_crash, features.mode)
         self.activity = Activity()  # What the search has exercised, for its report.
         self.types = discover_types(*classes.values())  # The classes of messages and timers, by name.
+        shared = sentinels_in(*classes.values())
+        if features.mode.isolates_nodes:  # After `self.jobs = DEFAULT_JOBS`, a copy would hide a change to the global.
+            shared += self.determinism.constants.mutable_parts()
         # A node's values are mutable objects. The codec turns them into hashable ones that a table can look up.
-        self.codec = Codec(features.order, ByNumber(sentinels_in(*classes.values())), features.mode.probes_order)
+        self.codec = Codec(features.order, ByNumber(shared), features.mode.probes_order)
 
         # The tables that give the ids their meaning.
         self.messages = MessageTable({name: position for position, name in enumerate(self.names)})

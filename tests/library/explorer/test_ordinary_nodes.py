@@ -1,6 +1,7 @@
 """The model checker accepts correct nodes that use a set, their clock or a random delay in a harmless way."""
 
 import threading
+from weakref import WeakKeyDictionary
 
 import pytest
 
@@ -141,3 +142,79 @@ class Index:
 def test_an_unsupported_attribute_is_a_mistake_and_not_a_counterexample(create, expected):
     with pytest.raises(Mistake, match=f"self.index{expected}"):
         explore(node_that(lambda node: setattr(node, "index", create())), 1)
+
+
+class Tally:
+    def __init__(self):
+        self.count = 0
+
+
+class TallyWithoutState(Tally):
+    def __getstate__(self):
+        return {}
+
+    def __setstate__(self, state):
+        self.count = 0
+
+
+class TallyThatResets(Tally):
+    def __setstate__(self, state):
+        self.count = 0
+
+
+class TallyThatIsRebuilt(Tally):
+    def __reduce__(self):
+        return type(self), ()
+
+
+class SlottedTally:
+    __slots__ = ("count",)
+    __init__ = Tally.__init__
+    __getstate__ = TallyWithoutState.__getstate__
+    __setstate__ = TallyWithoutState.__setstate__
+
+
+@pytest.mark.parametrize("tally", [TallyWithoutState, TallyThatResets, TallyThatIsRebuilt, SlottedTally])
+def test_an_object_keeps_the_attributes_that_its_class_does_not_pickle(tally):
+    class Counting(Node):
+        def start(self):
+            self.tally = tally()
+            self.set_timer(Tick(), 1)
+
+        @on(Tick)
+        def tick(self, timer):
+            self.tally.count += 1
+            if self.tally.count < 2:
+                self.set_timer(timer, 1)
+
+    result = explore(Counting, 1, invariants=lambda view: view.state("n1")["tally"].count < 2)
+    assert result.verdict is Verdict.BROKEN
+
+
+@pytest.mark.parametrize("table", [dict, WeakKeyDictionary])
+def test_a_descriptor_that_keeps_its_values_outside_the_node_cannot_hold(table):
+    class Count:
+        def __init__(self):
+            self.values = table()
+
+        def __get__(self, node, owner):
+            return self if node is None else self.values.get(node, 0)
+
+        def __set__(self, node, value):
+            self.values[node] = value
+
+    class Counting(Node):
+        count = Count()
+
+        def start(self):
+            self.set_timer(Tick("first"), 1)
+            self.set_timer(Tick("second"), 2)
+
+        @on(Tick)
+        def tick(self, timer):
+            self.count += 1
+            assert self.count < 2
+
+    result = explore(Counting, 1)
+    assert result.verdict is Verdict.INCONCLUSIVE
+    assert "`values` of the class attribute `Counting.count`" in result.why
