@@ -192,7 +192,9 @@ def test_an_object_keeps_the_attributes_that_its_class_does_not_pickle(tally):
 
 
 @pytest.mark.parametrize("table", [dict, WeakKeyDictionary])
-def test_a_descriptor_that_keeps_its_values_outside_the_node_cannot_hold(table):
+@pytest.mark.parametrize("is_set_at_start", [False, True])
+@pytest.mark.parametrize("expected", [{"first": 1, "second": 1}, {"first": 1, "second": 2}])
+def test_a_descriptor_that_keeps_its_values_outside_the_node_is_inconclusive(table, is_set_at_start, expected):
     class Count:
         def __init__(self):
             self.values = table()
@@ -207,13 +209,15 @@ def test_a_descriptor_that_keeps_its_values_outside_the_node_cannot_hold(table):
         count = Count()
 
         def start(self):
+            if is_set_at_start:
+                self.count = 0
             self.set_timer(Tick("first"), 1)
             self.set_timer(Tick("second"), 2)
 
         @on(Tick)
         def tick(self, timer):
             self.count += 1
-            assert self.count < 2
+            assert self.count == expected[timer.name]
 
     result = explore(Counting, 1)
     assert result.verdict is Verdict.INCONCLUSIVE
