@@ -24,7 +24,7 @@ from ds101.draw.plots import ticks
 from ds101.draw.style import stylesheet
 from ds101.draw.svg import SvgCanvas, circle, document, line, path, rectangle, text
 from ds101.event import Event
-from ds101.examples.exercise import Outcome, Traffic, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, simulate
 from ds101.history import Call, History
 from ds101.model.messages import Message, Timer
 from ds101.model.node import Node, on
@@ -88,7 +88,7 @@ def _books_per_second(world: Simulation, printers: Sequence[str]) -> float:
 
 
 def records_in_batches(desk: type[Node], original: type[Node] | None = None) -> Outcome:
-    """Check that a desk is fast with sixteen printers, and replies only after it has recorded a book.
+    """Check that a desk is fast with sixteen printers, and that each write releases exactly the printers of its batch.
 
     Args:
         desk: The reader's desk.
@@ -99,7 +99,13 @@ def records_in_batches(desk: type[Node], original: type[Node] | None = None) -> 
     if not replies.is_solved:
         return replies
     speed = simulate(create, partial(_check_speed, original), Traffic.ANY)
-    return Outcome(replace(speed.result, trace=None)) if speed.result.draw else speed  # Only a crash has no chart.
+    chart = Outcome(replace(speed.result, trace=None)) if speed.result.draw else speed  # Only a crash has no chart.
+    if not chart.is_solved:
+        return chart
+    # These runs come last, because a desk without any batching should get the chart.
+    alone = partial(Simulation, print_shop(desk, 1), seed=1)
+    runs = ((create, _check_batches), (alone, _check_replies))
+    return first_unsolved(simulate(shop, check, Traffic.ANY) for shop, check in runs) or chart
 
 
 def _check_replies(world: Simulation) -> CheckResult:
@@ -124,6 +130,24 @@ def _check_replies(world: Simulation) -> CheckResult:
             writes = (event for event in world.trace.filter(nodes=["desk"], kinds=["fire"]) if event.at > ready.at)
             about = [*islice(writes, 1), ready]
             return broken(f"{problem} The desk should have recorded its book and sent it `Next`.", about=about)
+    return holds()
+
+
+def _check_batches(world: Simulation) -> CheckResult:
+    """Check that a printer waits for at most two writes: the one in progress, and the one that records its book."""
+    world.wait(0.2)
+    waits: dict[str, list[Event]] = {}  # Each waiting printer's report, and the ends of the writes since then.
+    for event in world.trace:
+        if (event.kind, event.type) == ("deliver", "Ready"):
+            waits[event.src] = [event]
+        elif (event.kind, event.type) == ("send", "Next"):
+            waits.pop(event.dst, None)
+        elif (event.kind, event.type) == ("fire", "Recorded"):
+            for printer, (ready, *writes) in waits.items():
+                if len(writes) == 2:
+                    problem = f"{printer} was in the queue when a write began, but got no `Next` when it ended."
+                    return broken(problem, about=[writes[1], ready])
+                waits[printer].append(event)
     return holds()
 
 
