@@ -21,6 +21,7 @@ from ds101.history import Call, History, Operation, Workload, crowd
 from ds101.model.messages import Message
 from ds101.model.node import Node, on
 from ds101.simulation.simulation import Simulation
+from ds101.text import join_names
 
 if TYPE_CHECKING:
     from ds101.trace import Trace
@@ -31,7 +32,7 @@ PHOTOS = 100
 ROUND_SECONDS = 0.05
 MAX_ROUNDS = 60
 REVIEWS_PAUSE = (0.2, 0.7)
-MAX_PAGE_SECONDS = 0.1
+DEADLINE_SECONDS, MAX_PAGE_SECONDS = 0.04, 0.1
 
 
 class Customer(Node):
@@ -56,7 +57,8 @@ def degrades_gracefully(gateway: type[Node]) -> Outcome:
     """Check that a gateway replies once and in time to each request, with the parts that have arrived."""
     create = partial(Simulation, shop() | {"gateway": gateway}, seed=1)
     without_reviews = simulate(create, partial(_request_page, ["reviews"]))
-    others = (simulate(create, trial) for trial in (partial(_request_page, ["photos", "reviews"]), _browse))
+    trials = (partial(_request_page, ["photos", "reviews"]), _browse, _overlap, partial(_request_page, SERVICES))
+    others = (simulate(create, trial) for trial in trials)
     return first_unsolved(chain([without_reviews], others)) or without_reviews
 
 
@@ -64,7 +66,7 @@ def _request_page(paused: Sequence[str], world: Simulation) -> CheckResult:
     for service in paused:
         world.pause(service)
     (call,) = world.run({"ada": [Call("gateway", Page())]})
-    situation = f"With {' and '.join(paused)} paused"
+    situation = f"With {join_names(paused)} paused"
     expected = Shown(len(SERVICES) - len(paused))
     if call.outcome != "ok":
         # The request's last message went to a handler that was given, whereas the reader wrote that of the deadline.
@@ -102,6 +104,19 @@ def _browse(world: Simulation) -> CheckResult:
         triggers = [event for event in world.trace if event.id == first[reply.dst].cause]
         return broken(headline, about=[*triggers, first[reply.dst], reply])
     return holds(f"{took}.")
+
+
+def _overlap(world: Simulation) -> CheckResult:
+    """Let the deadlines of a complete page and of an incomplete one pass while a later page still has time."""
+    world.later(0.015, lambda: world.pause("reviews"))
+    starts = {"ada": 0, "bob": 0.02, "cy": 0.045}
+    for call in world.run({name: [Call("gateway", Page(), after=start)] for name, start in starts.items()}):
+        if call.outcome != "ok":
+            return broken("A customer got no reply, but every request should get a page.", about=call)
+        if call.reply.parts < len(SERVICES) and _wait(call) < DEADLINE_SECONDS:
+            early = f"A customer got `{call.reply}` after only {_milliseconds(call)}"
+            return broken(f"{early}, but an incomplete page should wait for its own deadline.", about=call)
+    return holds()
 
 
 def _wait(call: Operation) -> float:
