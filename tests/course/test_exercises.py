@@ -160,6 +160,12 @@ def test_every_exercise_with_nodes_has_a_card():
     assert [name for name in WITH_CARD if not re.search(rf"^check_exercise\({name}, ", checks[name], re.M)] == []
 
 
+def test_no_answer_or_check_can_be_deleted():
+    for name, cells, index in exercises():
+        answer, check, *_ = (cell for cell in cells[index:] if cell.cell_type == "code")
+        assert answer.metadata.get("deletable") is check.metadata.get("deletable") is False, name
+
+
 def test_a_card_names_a_beginners_mistake():
     output = check_output("Responder", {"self.send(sender, Pong())": "return Pong()"})
     assert "answer returns its Pong, but a return value is not sent." in output
