@@ -4,6 +4,7 @@ Each command carries a number. When the command is done, the node sends an answe
 """
 
 import asyncio
+import time
 from collections.abc import Callable
 from typing import Any, Protocol
 
@@ -107,12 +108,11 @@ class Commands:
         self._process.types.add(message_type)
         self._answer(number)
 
-    def _do_skew(self, number: int, offset: float, rate: float) -> None:
-        process = self._process
-        before = process.clock.now()
-        process.clock.skew(offset, rate)
-        SYSTEM_TIME.skew(offset, rate)
-        process.timers.rate_changed(before)
+    def _do_skew(self, number: int, offset: float, rate: float, at: float, since: float) -> None:
+        # A paused or restarted node learns of a skew late. It began at `at`, which is `since` on `perf_counter`.
+        jump = self._process.clock.skew_at(at, offset, rate)
+        SYSTEM_TIME.skew(offset, rate, ago=time.perf_counter() - since)
+        self._process.timers.clock_changed(jump)
         self._answer(number)
 
     def _do_flush(self, number: int) -> None:

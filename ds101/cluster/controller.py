@@ -153,8 +153,8 @@ class ClusterController(ClusterState):
         self.thread.run(self.members.broadcast([member], "flush"))  # Wait until the node has applied the queued faults.
 
     def skew(self, node: str, offset: Seconds, rate: float) -> None:
-        self.skews[node] = (offset, rate)  # The skew also applies after a restart.
-        self.thread.run(self.members.broadcast([self.members.by_id[node]], "skew", offset, rate))
+        self.skews[node] = (offset, rate, self.now(), time.perf_counter())  # The skew also applies after a restart.
+        self.thread.run(self.members.broadcast([self.members.by_id[node]], "skew", *self.skews[node]))
         self.record("skew", node, {"offset": offset, "rate": rate}, f"offset {offset:g} s, rate {rate:g}")
 
     # Network faults and crash points

@@ -18,6 +18,7 @@ from typing import Any, Protocol
 import msgspec
 
 from ds101.cluster.arrivals import Arrivals
+from ds101.cluster.control import Channel
 from ds101.cluster.frames import Envelope, Lines, TooLongError, encode_line
 from ds101.cluster.outbound import MAX_QUEUED, OutboundConnections
 from ds101.cluster.recorder import NodeRecorder
@@ -47,6 +48,7 @@ class Receiver(Protocol):
     id: str
     accepts_plain_sockets: bool
     arrivals: Arrivals[InboundConnection]
+    channel: Channel
     outbound: OutboundConnections
     recorder: NodeRecorder
     types: TypeRegistry
@@ -80,6 +82,7 @@ class InboundConnection(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         process = self._process
+        process.channel.catch_up()
         try:
             lines = self._lines.feed(data)
         except TooLongError:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ds101.cluster.answer_timeout import wait_for_answer
-from ds101.cluster.control import AcceptedChannel, Channel
+from ds101.cluster.control import DURING_PAUSE, AcceptedChannel, Channel
 from ds101.errors import LaunchError, NodeError, Timeout, Unreachable
 from ds101.model.node import Node
 from ds101.processes import Process
@@ -182,7 +182,7 @@ class Members:
         ]
         for member in members:
             if member.paused and member.channel is not None:
-                member.channel.send(command, 0, *arguments)
+                member.channel.send(command, DURING_PAUSE, *arguments)
         for result in await asyncio.gather(*requests, return_exceptions=True):
             if isinstance(result, BaseException) and not isinstance(result, Timeout | Unreachable):
                 raise result

@@ -39,11 +39,12 @@ class SkewedTime(InputSource):
         substitution.__enter__()
         self.__enter__()
 
-    def skew(self, offset: Seconds, rate: float) -> None:
-        """Set the wall clock ahead of true time. The monotonic clocks change only their rate."""
+    def skew(self, offset: Seconds, rate: float, ago: Seconds) -> None:
+        """Set the wall clock ahead of true time as of `ago` seconds ago. Monotonic clocks change only their rate."""
         self._wall = Clock(time.time)
-        self._wall.skew(offset, rate)
-        self._monotonic.skew(self._monotonic.lead(), rate)
+        self._wall.skew_at(time.time() - ago, offset, rate)
+        lead = self._monotonic.lead() - ago * (self._monotonic.rate - 1)
+        self._monotonic.skew_at(time.monotonic() - ago, lead, rate)
 
     def read(self, kind: Input, call: partial[Any], variable: str) -> Any:
         name = call.func.__name__

@@ -60,7 +60,7 @@ class ClusterState(RealTimeWaits):
             self.message_dropped,
         )
         self.active_faults: dict[str, Fault] = {}
-        self.skews: dict[str, tuple[float, float]] = {}
+        self.skews: dict[str, tuple[float, float, float, float]] = {}  # the arguments of each node's last skew
         self.mode = current_mode()
         self.watched: Names = ()  # the attributes whose changes are recorded
 

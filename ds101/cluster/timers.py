@@ -20,9 +20,16 @@ class ArmedTimer(NamedTuple):
 
 
 class Timers:
-    """A node's pending timers. `fire` is called with the timer and the ID of the event that set it."""
+    """A node's pending timers.
 
-    def __init__(self, clock: Clock, fire: Callable[[Timer, str], None]) -> None:
+    Args:
+        clock: The node's clock.
+        fire: Called with a timer that is due, and the ID of the event that set it.
+        catch_up: Called before a timer fires. It may change the clock.
+    """
+
+    def __init__(self, clock: Clock, fire: Callable[[Timer, str], None], catch_up: Callable[[], None]) -> None:
+        self._catch_up = catch_up
         self._clock = clock
         self._fire = fire
         self._armed: dict[TimerKey, ArmedTimer] = {}
@@ -43,10 +50,13 @@ class Timers:
             armed.handle.cancel()
         return armed is not None
 
-    def rate_changed(self, old_now: Seconds) -> None:
+    def clock_changed(self, jump: Seconds) -> None:
         """Reschedule all timers after a change to the node's clock, so that their remaining time uses the new rate."""
-        for key, armed in list(self._armed.items()):
-            self._schedule(armed.timer, key, self._clock.now() + armed.due - old_now, armed.cause)
+        for key, armed in sorted(self._armed.items(), key=lambda item: item[1].due):
+            if armed.handle.when() <= asyncio.get_running_loop().time():  # It must keep its place before the messages.
+                self._armed[key] = armed._replace(due=armed.due + jump)
+            else:
+                self._schedule(armed.timer, key, armed.due + jump, armed.cause)
 
     def _schedule(self, timer: Timer, key: TimerKey, due: Seconds, cause: str) -> None:
         self.cancel(key)
@@ -55,7 +65,9 @@ class Timers:
         self._armed[key] = ArmedTimer(timer, handle, due, cause)
 
     def _wake(self, key: TimerKey) -> None:
-        armed = self._armed.pop(key)
+        self._catch_up()
+        armed = self._armed[key]
+        self.cancel(key)  # A change to the clock may have given it a new handle.
         if self._clock.now() < armed.due:  # The event loop woke up early according to the node's clock.
             self._schedule(armed.timer, key, armed.due, armed.cause)
         else:

@@ -36,7 +36,7 @@ def test_a_deferred_action_does_not_run_early():
 def test_a_timer_that_is_woken_early_waits_for_the_rest_of_its_time(monkeypatch):
     loop, fire, now = Mock(), Mock(), [0.0]
     monkeypatch.setattr(asyncio, "get_running_loop", lambda: loop)
-    Timers(Clock(lambda: now[0]), fire).set("timer", "key", 0.02, "cause")
+    Timers(Clock(lambda: now[0]), fire, lambda: None).set("timer", "key", 0.02, "cause")
     for now[0], fired in ((WINDOWS_TICK, 0), (0.02, 1)):
         _, wake, key = loop.call_later.call_args.args
         wake(key)
