@@ -10,6 +10,7 @@ History(1 operation: 1 ok)
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import tee
 from types import UnionType
 from typing import Any, Literal
 
@@ -188,8 +189,28 @@ def crowd(count: int, steps: Sequence[Call] | Callable[[int], Steps]) -> Workloa
     return {f"client{number}": steps(number) if callable(steps) else steps for number in range(1, count + 1)}
 
 
+class _ReusableIterator[Item](Iterator[Item]):
+    """An iterator that is true only if it has another item, and from which only `next` removes one.
+
+    A plain iterator is always true, and is empty in a second loop, so a check could hold without having seen anything.
+    A list would compute every item even for `any`, and would break the programs that call `next` on the result.
+    """
+
+    def __init__(self, items: Iterator[Item]) -> None:
+        [self._items] = tee(items, 1)
+
+    def __iter__(self) -> Iterator[Item]:
+        return tee(self._items, 1)[0]
+
+    def __next__(self) -> Item:
+        return next(self._items)
+
+    def __bool__(self) -> bool:
+        return any(True for _ in self)
+
+
 def requests_in(history: History, kind: type[Any] | UnionType, is_final: Callable[[Any], bool]) -> Iterator[Operation]:
-    """Yield one operation per request of type `kind`, lasting from its first attempt to its first final reply.
+    """Iterate over one operation per request of type `kind`, lasting from its first attempt to its first final reply.
 
     A request without a final reply stays open, because it may still be executed at any time.
 
@@ -199,6 +220,10 @@ def requests_in(history: History, kind: type[Any] | UnionType, is_final: Callabl
             at one request share.
         is_final: Returns whether a reply completes its request, unlike a redirect. It also receives None for no reply.
     """
+    return _ReusableIterator(_requests_in(history, kind, is_final))
+
+
+def _requests_in(history: History, kind: type[Any] | UnionType, is_final: Callable[[Any], bool]) -> Iterator[Operation]:
     attempts: dict[tuple[str, int], list[Operation]] = {}
     for operation in history:
         if isinstance(operation.request, kind):

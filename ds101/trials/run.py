@@ -8,7 +8,7 @@ from typing import Any, Concatenate, NamedTuple
 
 from ds101.errors import NodeError
 from ds101.event import NOT_KEPT
-from ds101.history import History
+from ds101.history import History, _ReusableIterator
 from ds101.model.attribute_names import ReportingDict
 from ds101.model.known_names import check_field_names, has_fields, refuse_message, type_name
 from ds101.model.messages import Message, TypeRegistry
@@ -56,26 +56,6 @@ class Audit(NamedTuple):
     others: int = 0
 
 
-class _SentMessages(Iterator[Sent]):
-    """An iterator that is true only if it has another message.
-
-    A plain iterator is always true, so a check such as `bool(run.sent(Reply))` would always hold. A list would break
-    the programs that call `next` on the result.
-    """
-
-    def __init__(self, messages: Iterator[Sent]) -> None:
-        self._messages = messages
-        self._upcoming: Sent | None = None
-
-    def __next__(self) -> Sent:
-        upcoming, self._upcoming = self._upcoming, None
-        return next(self._messages) if upcoming is None else upcoming
-
-    def __bool__(self) -> bool:
-        self._upcoming = next(self, None)
-        return self._upcoming is not None
-
-
 @dataclass(frozen=True)
 class Run:
     """The result of running a trial.
@@ -119,7 +99,7 @@ class Run:
             **fields: Field values that a message must have.
 
         Returns:
-            An iterator over the matching messages, which is false if there are none left.
+            An iterator over the matching messages, which is false if there are none left. A loop does not use it up.
 
         Raises:
             Mistake: If there is no such message type or field, if only subclasses of the type were sent, or if a
@@ -132,7 +112,7 @@ class Run:
         if current_mode().checks_names and not self.trace.cut:
             for base in {base for cls in messages.values() for base in cls.__mro__[1:] if base.__name__ == name}:
                 self.trace._all_names.check_exact_type(base)
-        return _SentMessages(self._sent(name, fields))
+        return _ReusableIterator(self._sent(name, fields))
 
     def _sent(self, kind: str, fields: Mapping[str, Any]) -> Iterator[Sent]:
         for event in self.trace:

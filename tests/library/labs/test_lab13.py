@@ -395,7 +395,9 @@ def operation(number: int, began: float, reply: Any, value: str | None = None, c
 
 def test_a_retried_request_is_one_operation_from_its_first_attempt_to_its_first_reply() -> None:
     tries = operation(1, 0.0, None, "a"), operation(1, 0.2, NotLeader(), "a"), operation(1, 0.4, Reply("a"), "a")
-    (merged,) = requests_in(History(tries), Request, is_reply)
+    requests = requests_in(History(tries), Request, is_reply)
+    (merged,) = requests
+    assert list(requests) == [merged]  # A second check must not see an empty history.
     assert (merged.began, merged.ended, merged.outcome) == (0.0, 0.5, "ok")
     (unanswered,) = requests_in(History(tries[:2]), Request, is_reply)
     assert (unanswered.ended, unanswered.outcome) == (None, "info")

@@ -128,8 +128,18 @@ def test_testing_whether_messages_were_sent_consumes_none_of_them() -> None:
     assert [bool(replies), bool(replies)] == [True, True]
     assert next(replies).body == Sum(1)
     assert replies
-    assert [reply.body for reply in replies] == [Sum(3)]
+    assert next(replies).body == Sum(3)
     assert not replies
+
+
+def test_each_loop_over_the_sent_messages_sees_all_of_them() -> None:
+    trial = Trial(n=1, workload=(("ada", (Call("n1", Add(1)), Call("n1", Add(2)))),))
+    replies = trial.run(Counter).sent(Sum)
+    pairs = [(first.body, second.body) for first in replies for second in replies]
+    assert pairs == [(Sum(1), Sum(1)), (Sum(1), Sum(3)), (Sum(3), Sum(1)), (Sum(3), Sum(3))]
+    assert replies
+    assert next(replies).body == Sum(1)
+    assert [reply.body for reply in replies] == [Sum(3)]
 
 
 def test_an_invalid_replay_line_is_rejected() -> None:
