@@ -2,6 +2,8 @@
 
 >>> print(Evidence(trials=9, operations=40, completed=38, faults={"crash": 5}, declared_faults=("crash", "pause")))
 38 of 40 operations completed; 5 crashes injected, but no pause; no trial abandoned or inconclusive
+>>> print(Evidence(trials=1, steps=3, faults={"mid-handler crash": 1}, declared_faults=("crash",)))
+no operations, 3 events; 1 mid-handler crash injected, but no other crash; no trial abandoned or inconclusive
 """
 
 from collections import Counter
@@ -166,7 +168,9 @@ class Evidence:
         if not self.faults:
             return "no faults injected"
         injected = join_names(_counted_faults(count, kind) for kind, count in self.faults.items())
-        missing = f", but no {join_names(self.missing_faults, 'or')}" if self.missing_faults else ""
+        names = {FaultKindName.CRASH.value: "other crash"} if any("crash" in kind for kind in self.faults) else {}
+        kinds = [names.get(kind, kind) for kind in self.missing_faults]
+        missing = f", but no {join_names(kinds, 'or')}" if kinds else ""
         return f"{injected} injected{missing}"
 
 
