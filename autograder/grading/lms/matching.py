@@ -83,8 +83,9 @@ def _contradiction(directory: Directory, upload: Upload, owners: list[str]) -> s
 
 def _format_rivals(upload: Upload, rivals: list[Upload]) -> str:
     return (
-        f"{upload.lab}: {upload.label} and {rivals[0].label} are from the same student or group. If it should not "
-        f"count, run `ds101 collect {short_name(upload.lab)} --discard {shlex.quote(upload.number)}`."
+        f"{upload.lab}: {upload.label} and {rivals[0].label} are matched to the same student or group. "
+        "Correct a wrong match with --match. If this submission should not count, run "
+        f"`ds101 collect {short_name(upload.lab)} --discard {shlex.quote(upload.number)}`."
     )
 
 
@@ -151,13 +152,17 @@ class _Matcher:
             else:
                 matches[upload] = Match(candidates=tuple(owners), problem=_format_rivals(upload, rivals))
 
-        # A Canvas ID is the same in every lab, whereas a Moodle number is valid for one lab.
+        # A student's ID in Canvas or Brightspace is the same in every lab. A group's or Moodle's is valid for one.
         def scope(upload: Upload) -> str:
-            return "" if upload.system == CANVAS else upload.lab
+            is_personal = upload.system == BRIGHTSPACE and SEPARATOR not in upload.name
+            return upload.system if upload.system == CANVAS or is_personal else upload.lab
 
-        taken = {*claims, *(("", owners[0]) for owners in self.canvas_answers.values())}
+        taken = {*claims, *((CANVAS, owners[0]) for owners in self.canvas_answers.values())}
         named: dict[Upload, tuple[set[str], bool]] = {}
         numbers: dict[tuple[str, str], set[str]] = defaultdict(set)
+        for upload, owners in certain.items():
+            if scope(upload) == BRIGHTSPACE and len(owners) == 1 and not self._is_group_name(upload):
+                numbers[BRIGHTSPACE, owners[0]].add(upload.number)
         for upload in (upload for upload in uploads if upload not in certain):
             students, is_exact = self._by_name(upload)
             students = {

@@ -11,7 +11,7 @@ from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.group_matching import Match, is_unrecorded_copy
 from autograder.grading.lms.matching import format_question, match_uploads, record_answer
 from autograder.grading.lms.worksheets import assign_worksheets
-from autograder.grading.parsing.archive_names import CANVAS
+from autograder.grading.parsing.archive_names import BRIGHTSPACE, CANVAS
 from autograder.grading.parsing.names import display_name, name_key, safe_id
 from autograder.grading.submissions.group_copies import copy_within_groups
 from autograder.grading.submissions.lms_times import apply_submission_times
@@ -158,6 +158,13 @@ def placeholder_for(directory: Directory, upload: Upload, *, may_reuse: bool = T
     numbered = f"{name or 'Student'} {suffix}".strip()
     choices = [student.id for student in directory.students.values() if lms_id and student.lms_user_id == lms_id]
     choices += [numbered] if numbered in directory.students else []
+    # Across labs, only the number tells namesakes apart, who must not share a feedback folder or free late days.
+    for other in directory.uploads:
+        if other.system == upload.system == BRIGHTSPACE and other.name == upload.name:
+            if other.number == upload.number:
+                choices += other.owners
+            else:
+                others.append(other)
     if name and not upload.is_anonymous and all(other.name.casefold() != upload.name.casefold() for other in others):
         choices.append(name)
     student_id = next(filter(is_available, [*choices, numbered]), None) or directory.unused_id(numbered)

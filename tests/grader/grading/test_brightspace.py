@@ -69,6 +69,48 @@ def test_equal_names_are_never_guessed(course: Course) -> None:
         assert match_uploads(directory)[in_next_lab].owners == ("bkim2",)
 
 
+def test_swapped_answers_can_be_corrected_one_at_a_time(course: Course) -> None:
+    enroll(course, GRADEBOOK)
+    collect_files(course, {attempt(4, "Ben Kim"): 1, attempt(5, "Ben Kim"): 2}, "4=bkim2", "5=bkim1")
+    assert "Correct a wrong match with --match." in collect(course, LAB, None, ["4=bkim1"])[-1]
+    assert collect(course, LAB, None, ["5=bkim2"]).complete
+    assert placed(course) == {"bkim1": 1, "bkim2": 2}
+
+
+@pytest.fixture
+def next_lab(course: Course) -> Course:
+    """Return the course after Ida Vogl, whose number is 1, has submitted another lab."""
+    enroll(course, GRADEBOOK)
+    with open_directory(course) as directory:
+        directory.session.add(Upload("lab00", "Brightspace", "1", "Ida Vogl", owners=["ivogl"]))
+    return course
+
+
+@pytest.mark.parametrize("is_answered", [False, True])
+def test_a_newcomer_is_not_taken_for_a_namesake_who_has_another_number(next_lab: Course, is_answered: bool) -> None:
+    if is_answered:
+        collect(next_lab, "lab00", None, ["1=ivogl"])
+    assert not collect_files(next_lab, {attempt(9, "Ida Vogl"): 3}).complete
+    assert placed(next_lab) == {"Ida Vogl 9": 3}
+    assert collect(next_lab, LAB, None, ["9="]).complete
+    with open_directory(next_lab) as directory:
+        assert directory.upload_of("lab00", "ivogl")
+
+
+def test_namesakes_keep_their_own_folders_without_a_class_list(course: Course) -> None:
+    with open_directory(course) as directory:
+        directory.session.add(Upload("lab00", "Brightspace", "1", "Ida Vogl", owners=["Ida Vogl"]))
+    collect_files(course, {attempt(9, "Ida Vogl"): 3})
+    collect_files(course, {attempt(1, "Ida Vogl"): 2})
+    assert placed(course) == {"Ida Vogl": 2, "Ida Vogl 9": 3}
+
+
+@pytest.mark.parametrize(("number", "name"), [(1, "Ida Vogl"), (70, "Team 3 - Ida Vogl")])
+def test_a_student_keeps_their_number_and_may_submit_under_a_groups(next_lab: Course, number: int, name: str) -> None:
+    assert collect_files(next_lab, {attempt(number, name): 3}).complete
+    assert placed(next_lab) == {"ivogl": 3}
+
+
 @pytest.mark.parametrize("names", [("Vogl Ida", "Müller-Roth Jörg"), ("Vogl, Ida", "008 - Jörg Müller-Roth")])
 def test_a_site_may_show_names_in_another_form(course: Course, names: tuple[str, str]) -> None:
     enroll(course, GRADEBOOK)
