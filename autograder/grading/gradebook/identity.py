@@ -97,6 +97,13 @@ class Upload(PerSubmitter, eq=False):
         return self.system == ANONYMOUS or self.name.rpartition("-")[2] == "Participant"
 
     @property
+    def is_from_test_account(self) -> bool:
+        """True if the submitter is Canvas's test student or a Blackboard preview user, whom class lists skip."""
+        if self.system == BLACKBOARD:
+            return self.name.endswith("_previewuser")
+        return self.system == CANVAS and name_key(self.name) == "studenttest"
+
+    @property
     def copy_key(self) -> tuple[str, str, str]:
         """What the copies have in common that older versions of Moodle write for the members of a group."""
         return self.lab, self.name.partition("-")[0], self.latest_fingerprint

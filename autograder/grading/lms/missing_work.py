@@ -82,7 +82,9 @@ def _recorded_zeros(directory: Directory, lab: str) -> set[str]:
 
 def _unmatched_work(directory: Directory, lab: str) -> str:
     """Return a message about the submissions that may belong to any student, or "" if there are none."""
-    unlisted = sorted(student for student in submitters_of(directory, lab) if not directory.is_listed(student))
+    testers = {owner for upload in directory.uploads if upload.is_from_test_account for owner in upload.owners}
+    submitters = submitters_of(directory, lab) - testers
+    unlisted = sorted(student for student in submitters if not directory.is_listed(student))
     names = ", ".join([*unlisted, *invalid_folders(directory.course.folder("submitted"), lab)])
     return names and (
         f"The work of {names} is not matched to the class list. Import a newer list, rename the folder, or run "

@@ -132,4 +132,5 @@ def _unidentified(directory: Directory, lab: str) -> set[str]:
     """Return the placeholders whose work for a lab may belong to any student who seems to have none."""
     has_list = bool(directory.listed())
     uploads = (upload for upload in directory.uploads if upload.lab == lab and (has_list or upload.is_anonymous))
+    uploads = (upload for upload in uploads if not upload.is_from_test_account)
     return {owner for upload in uploads for owner in upload.owners if not directory.is_listed(owner)}

@@ -175,6 +175,14 @@ def test_unmatched_work_holds_the_grades_that_it_could_change(course: Course) ->
     assert result_of(course, "ps2") == ("6.4", "0")
 
 
+def test_late_work_of_canvass_test_student_holds_no_grade(course: Course) -> None:
+    with patch("grading_lms.LAB", "ps1"):
+        collect_files(course, {"studenttest_LATE_5099_7_ps1.ipynb": notebook()}, force=True)
+    submit(course, "ida", "ps2", 13)
+    run_grader(course, *LABS)
+    assert result_of(course, "ps2") == ("8", "2")
+
+
 @pytest.mark.parametrize(("days_ago", "has_zero"), [(1.5, False), (2.5, True)])
 def test_no_zero_is_given_while_the_days_that_the_lab_allows_last(course: Course, days_ago, has_zero) -> None:
     due = datetime.now(UTC) - timedelta(days=days_ago)

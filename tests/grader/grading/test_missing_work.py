@@ -94,6 +94,13 @@ def test_unmatched_work_rules_out_every_zero(course: Course) -> None:
         give_zeros(course, LAB)
 
 
+@pytest.mark.parametrize("prefix", ["studenttest_5099_7", "Lab 1_alee_previewuser_attempt_2020-10-12-09-00-00"])
+def test_work_from_the_instructors_test_account_is_no_students(course: Course, prefix: str) -> None:
+    collect_files(course, {f"{prefix}_{NOTEBOOK}": 4}, force=True)
+    give_zeros(course, LAB)
+    assert zeros(course) == {"ben", "cy", "di"}
+
+
 def test_a_lab_must_have_been_graded(tmp_path: Path) -> None:
     course = make_course(tmp_path)
     enroll(course, gradebook())
