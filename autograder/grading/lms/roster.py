@@ -72,6 +72,11 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
                 if person.extension
             ]
             _update_maximum(directory, lab, people)
+            if not lab:
+                outcome.append(
+                    f"The times and extensions in {path.name} are not used yet, because its lab is unknown. "
+                    "Collect that lab's submissions, or run this command again with --lab."
+                )
         if class_list.has_groups:
             _save_groups(directory, lab, student_ids)
         _save_grade_columns(directory, class_list, student_ids, outcome)

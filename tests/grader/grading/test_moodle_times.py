@@ -194,6 +194,13 @@ def test_an_extension_in_the_newest_worksheet_applies_unless_the_student_has_a_r
     assert result(course) == "2.8"
 
 
+def test_a_worksheet_for_an_unknown_lab_says_that_its_times_are_not_used(course: Course) -> None:
+    table = 'Identifier,Full name,Last modified (submission)\nParticipant 803,Ida Vogl,"9 October 2020, 9:00 PM"\n'
+    assert "--lab" in enroll(course, table)[-1]
+    archive(course, 4)
+    assert "--lab" not in "".join(enroll(course, table))
+
+
 def test_an_unreadable_extension_is_refused(course: Course) -> None:
     with pytest.raises(CourseError, match='line 2: the extension "soon" is invalid'):
         worksheet(course, 15, status=f"{SUBMITTED} - Extension granted until: soon - Graded")
