@@ -41,6 +41,7 @@ COLOR = re.compile(r"\x1b\[[0-9;]*m")
 # pytest starts the failing line with ">".
 NUMBERED_LINE = re.compile(r"(-*>? *\d+ | +\| |> )?(.*)", re.DOTALL)
 FRAME = re.compile(r"(?:Cell In|File )")
+FUNCTION_FRAME = re.compile(r"(Cell In.*, line \d+), in (?:[^(]*\.)?(\w+)\(.*")
 HIDDEN_FRAME = re.compile(r"\s*File [^\n]*\bhidden/")
 CAUGHT_ERROR = re.compile(r"^E? *(?:\w+\.)*(\w+[Ee]rror|Inconclusive|NothingChecked)(?:: (.*))?$", re.MULTILINE)
 STREAMS = ("stdout", "stderr")
@@ -202,6 +203,8 @@ def _public_frames(output: NotebookNode) -> list[str]:
 
 
 def _redact(line: str, hidden: frozenset[str]) -> str:
+    if (frame := FUNCTION_FRAME.fullmatch(line)) and any(f"def {frame[2]}(" in code for code in hidden):
+        return frame[1]  # The rest of a frame's heading is the function's signature.
     match = NUMBERED_LINE.fullmatch(line)
     assert match is not None
     forms = {match[2].strip(), line.strip(), f">>> {line.strip()}"}  # doctest quotes an example without its prompt.

@@ -149,6 +149,7 @@ def test_the_feedback_explains_each_score_without_the_hidden_tests(course):
     assert "secret = 31337" not in page
     assert "secret**2" not in page
     assert "n == 27182" not in page
+    assert "verify(n)" not in page
     assert "hidden (nbgrader test)" in write_report(course, NAME, None).read_text(encoding="utf-8")
     assert stale_warnings(course) == []
 
