@@ -80,7 +80,7 @@ def simulate(
     Args:
         create: Returns a new simulation. It needs a seed, because the card repeats the run.
         check: Drives the simulation, and returns the verdict.
-        allowed: The messages that may go on forever. A run that has passed continues until all others have ended.
+        allowed: The messages that may continue forever. A run that has passed continues until all others have ended.
     """
     world: Simulation | None = None
     story: Trace | None = None

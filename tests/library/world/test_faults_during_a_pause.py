@@ -113,14 +113,14 @@ def test_a_waiting_message_sees_a_later_skew_and_a_later_partition(runtime):
         assert first_reading(world, "n2") > OFFSET
 
 
-@pytest.mark.parametrize(("stop", "go_on"), [("pause", "resume"), ("crash", "restart")])
-def test_a_rate_applies_from_the_moment_at_which_it_was_set(runtime, stop, go_on):
+@pytest.mark.parametrize(("stop", "revive"), [("pause", "resume"), ("crash", "restart")])
+def test_a_rate_applies_from_the_moment_at_which_it_was_set(runtime, stop, revive):
     with runtime(Reporter, n=2) as world:
         world.wait(0.05)
         getattr(world, stop)("n1")
         world.skew("n1", rate=RATE)
         world.wait(0.05)
-        getattr(world, go_on)("n1")
+        getattr(world, revive)("n1")
         stopped, skewed = world.trace.filter(kinds=[stop, "skew"])
         reading = world.call("n1", Read()).now
         [call] = world.history
