@@ -64,7 +64,7 @@ TRACE = Trace(
         (lambda: within_budget(TRACE, nan), "Use a number"),
         (lambda: within_budget(TRACE, 0, per="nodes"), "per='nodes'"),
         (lambda: within_budget(TRACE, 0, types=["Rumro"]), "no message type 'Rumro'"),
-        (lambda: within_budget(TRACE, 0, types=[Rumor()]), "no message type"),
+        (lambda: within_budget(TRACE, 0, types=[Rumor()]), r"Rumor\(\) is not a message type"),
         (lambda: within_budget(TRACE, 0, types=[Nudge]), "no message type 'Nudge'"),
         (lambda: within_budget(TRACE, 0, types=[]), "types is empty"),
         (lambda: within_budget(HISTORY, 0), "world.trace"),
