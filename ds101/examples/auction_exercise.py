@@ -7,7 +7,7 @@ from functools import partial
 from ds101.checks.result import CheckResult, broken, holds
 from ds101.event import Event
 from ds101.examples.auction import Accepted, Bid, Close, Highest, Rejected
-from ds101.examples.exercise import Outcome, Traffic, last_delivery, outcome_of, simulate
+from ds101.examples.exercise import Outcome, Traffic, first_unsolved, last_delivery, outcome_of, simulate
 from ds101.explorer.api import explore
 from ds101.explorer.invariants.view import View
 from ds101.explorer.result import Violation
@@ -35,9 +35,12 @@ def sells_to_highest_bidder(
         house, HOUSES, clients=BIDDERS, network="multiset", invariants=invariants, eventually_always=termination
     )
     outcome = outcome_of(search, _explain)
-    if outcome.is_solved:
-        return simulate(partial(Simulation, house, n=HOUSES, seed=1), _hold_auction, Traffic.PERIODIC)
-    return outcome.showing(_without_close_calls)
+    if not outcome.is_solved:
+        return outcome.showing(_without_close_calls)
+    create = partial(Simulation, house, n=HOUSES, seed=1)
+    return first_unsolved([simulate(create, _let_ada_win, Traffic.ANY)]) or simulate(
+        create, _hold_auction, Traffic.PERIODIC
+    )
 
 
 def _without_close_calls(trace: Trace) -> list[Event]:
@@ -100,12 +103,25 @@ def _person(name: object) -> str:
     return name.title() if isinstance(name, str) and name in BIDDERS else f"`{name!r}`"
 
 
-def _hold_auction(world: Simulation) -> CheckResult:
-    """Run one auction, whose picture follows the highest bid to the other houses."""
-    world.run({bidder: calls[:1] for bidder, calls in BIDDERS.items()})
+def _bid_and_close(world: Simulation, bids: dict[str, list[Call]]) -> None:
+    world.run(bids)
     for house in world.nodes:
         world.send(house, Close())
     world.wait(1)
+
+
+def _let_ada_win(world: Simulation) -> CheckResult:
+    """Run an auction that comparing the names gets wrong. In `BIDDERS`, they have the same order as the amounts."""
+    bids = (("n3", Bid(1000, "ada")), ("n2", Bid(700, "bob")), ("n3", Bid(900, "cem")))
+    _bid_and_close(world, {bid.name: [Call(house, bid)] for house, bid in bids})
+    winners = {house: world.state(house)["winner"] for house in world.nodes}
+    wrong = {house: _person(winner) for house, winner in winners.items() if winner and winner != "ada"}
+    return _wrong_winner(world.trace, wrong) if wrong else holds()
+
+
+def _hold_auction(world: Simulation) -> CheckResult:
+    """Run one auction, whose picture follows the highest bid to the other houses."""
+    _bid_and_close(world, {bidder: calls[:1] for bidder, calls in BIDDERS.items()})
     reports = world.trace.filter(kinds=["send"], types=[Highest])
     result = holds("In every interleaving, all three houses announce the bidder with the highest accepted bid.")
     return replace(result, about=tuple(report for report in reports if report.src == "n1"))

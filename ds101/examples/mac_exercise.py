@@ -43,6 +43,7 @@ def accepts_only_valid_tags(
         _Case(order("99 euros to Bob", tag), False, "Mallory changed 10 euros to 99 in Ada's order."),
         _Case(order(TO_BOB, forged_tag), False, "Mallory forged an order, and computed its tag with the wrong key."),
         _Case(order(TO_BOB, tag[:-1]), False, "Mallory sent an order whose tag lacks its last character."),
+        _Case(order(TO_BOB, tag + "0"), False, "Mallory sent an order whose tag has an extra character."),
         _Case(order(TO_BOB, ""), False, "Mallory sent an order with an empty tag."),
     ]
     create = partial(Simulation, {"bank": bank}, seed=1)
@@ -62,4 +63,9 @@ def _send_orders(cases: Sequence[_Case], answer: Callable[[bool], Message], worl
             return broken(f"{story} The bank {did} the order, but it should have {should} it.", about=call)
         if call.reply != expected:
             return broken(f"{story} The bank replied `{call.reply}` instead of `{expected}`.", about=call)
+        # The call ends at the first reply, so it does not show what a handler without an `else` sends next.
+        *_, last_reply = world.trace.filter(kinds=["send"], types=[type(expected)])
+        if answer(*last_reply.body.values()) != expected:
+            replies = f"`{expected}` and then `{answer(not is_genuine)}`"
+            return broken(f"{story} The bank replied {replies}, but it should send only the first.", about=last_reply)
     return holds("The bank accepted Ada's orders, and rejected all those that Mallory had altered or forged.")

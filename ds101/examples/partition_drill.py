@@ -14,13 +14,14 @@ from ds101.checks.result import CheckResult, broken, holds
 from ds101.draw import Bar, timeline
 from ds101.draw.picture import Picture
 from ds101.errors import Crash
-from ds101.event import base_name
+from ds101.event import Event, base_name
 from ds101.examples.board import Gate, Read, Write, Written
 from ds101.examples.exercise import Outcome, Traffic, first_unsolved, simulate
 from ds101.examples.wrong_gate import GATE, acts_as_one_copy, describe_request, has_valid_reply
 from ds101.history import Call, History, Operation, crowd
 from ds101.model.node import Node
 from ds101.simulation import Simulation
+from ds101.trace import Trace
 from ds101.world import World
 
 NODE_OF = {"ada": "n1", "bob": "n2", "cem": "n3"}
@@ -41,12 +42,13 @@ STEPS: tuple[tuple[str, str, Read | Write], ...] = (
 
 
 def survives_a_partition(store: type[Node]) -> Outcome:
-    """Simulate the partition, an isolated leader and reordered messages. A failure names the next handler to write."""
+    """Simulate the partition, isolated nodes and reordered messages. A failure names the next handler to write."""
     create = partial(Simulation, store, n=3, seed=1)
     story = simulate(create, lambda world: _judge(_run_steps(world)), Traffic.PERIODIC)
     worlds = (partial(create, seed=seed) for seed in range(RANDOM_RUNS))
     reordered = (simulate(seeded, _reorder_writes, Traffic.PERIODIC) for seeded in worlds)
-    failure = first_unsolved(chain([story, simulate(create, _isolate_leader, Traffic.PERIODIC)], reordered))
+    isolated = (simulate(create, trial, Traffic.PERIODIC) for trial in (_isolate_leader, _isolate_n2))
+    failure = first_unsolved(chain([story], isolated, reordered))
     if failure is None:
         return story
     if isinstance(failure.result.evidence, Crash):
@@ -135,6 +137,14 @@ def _isolate_leader(world: Simulation) -> CheckResult:
     return broken(problem, about=write)
 
 
+def _isolate_n2(world: Simulation) -> CheckResult:
+    world.partition(["n1", "n3", "ada"], ["n2"])
+    (write,) = world.run({"ada": [Call("n1", Write("B2"), timeout=LONG_TIMEOUT)]})
+    if write.outcome == "ok":
+        return holds()
+    return broken("n1 did not confirm Ada's write while n2 was cut off. Either follower is enough.", about=write)
+
+
 def _reorder_writes(world: Simulation) -> CheckResult:
     """Look for the bugs that only concurrent writes and reordered messages reveal."""
     with world.link("*", "*", reorder=0.5):
@@ -146,6 +156,9 @@ def _reorder_writes(world: Simulation) -> CheckResult:
         if write.outcome != "ok" or len(own) != 1:
             problem = f"{describe_request(write)}, and got {len(own) or 'no'} `Written` replies. It should get one."
             return broken(f"{problem}\nSix clients wrote at once.", about=own[-1] if own else write)
+        if not _is_acknowledged(write.request.gate, world.trace, before=own[0]):
+            problem = f"n1 confirmed gate {write.request.gate} before a follower had acknowledged it or a newer one."
+            return broken(f"{problem}\nSix clients wrote at once.", about=own[0])
     gates = {node: world.state(node)["gate"] for node in world.nodes}
     for node, gate in gates.items():
         if gate != gates["n1"]:
@@ -153,6 +166,15 @@ def _reorder_writes(world: Simulation) -> CheckResult:
             copies = [event for event in world.trace.filter(kinds=["deliver"]) if event.node == node]
             return broken(f"{problem}\nThe network reordered some messages.", about=copies[-1:])
     return holds()
+
+
+def _is_acknowledged(gate: str, trace: Trace, before: Event) -> bool:
+    """Return whether the leader has received a `Copied` for the version that has this gate, or for a newer one."""
+    earlier = trace.events[: trace.events.index(before)]
+    copies = [event.body for event in trace if (event.kind, event.type) == ("send", "Copy")]
+    version = min((copy["version"] for copy in copies if copy["gate"] == gate), default=0)
+    acknowledgments = [event.body for event in earlier if (event.kind, event.type) == ("deliver", "Copied")]
+    return any(copied["version"] >= version for copied in acknowledgments)
 
 
 def _describe(operation: Operation) -> str:
