@@ -95,6 +95,8 @@ def _search(replica: type[Replica], edits: Edits) -> Outcome:
         return not _incomplete(_applied(view), edits)
 
     def explain(violation: Violation) -> CheckResult:
+        if "applied_actions" not in violation.view.state("ada"):
+            return broken("No replica submitted an action, because your `start` does not call `super().start()`.")
         return _judge(_applied(violation.view), edits, violation.trace)
 
     nodes = _nodes(replica, edits)

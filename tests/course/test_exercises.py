@@ -172,6 +172,10 @@ def test_a_card_names_a_beginners_mistake():
     assert re.search(r"return Pong\(\)\n +\^ has this mistake", output)
 
 
+def test_a_replica_that_omits_its_inherited_start_is_told_so():
+    assert "super().start()" in check_output("OrderedReplica", {"super().start()": "pass"})
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", WITH_CARD)
 def test_a_typo_gets_a_card_with_the_run_and_the_line(name):
