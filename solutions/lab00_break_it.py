@@ -558,9 +558,10 @@ check("lab00", Door)
 # | Can be changed in place | Yes | No. Change a copy, and assign it to the key. | A change after sending or setting it has no effect. |
 # | Shares objects with the attributes | Yes | No | No |
 #
-# A value that you read from storage is read-only at every level, and so is the default of `self.storage.get`. It stays
-# read-only when you assign it to an attribute. To get a copy that you can change, import `copy` and write
-# `self.votes = copy.deepcopy(self.storage.get("votes", {}))`.
+# A list, dict or set that you read from storage is read-only, as are those nested in it and the default of
+# `self.storage.get`. It stays read-only when you assign it to an attribute. To get a copy that you can change, import
+# `copy` and write `self.votes = copy.deepcopy(self.storage.get("votes", {}))`. An instance of your own class comes back
+# as a fresh copy instead. Changing it raises no error, but storage gets the change only if you assign it to the key.
 #
 # Compare values with `==`. The operator `is` is reliable for `None` and enum members. Within the attributes, it also
 # works for mutable objects, and for global constants that are instances of `object` or of your own helper classes.
