@@ -1,5 +1,7 @@
 """In a lab or a chapter, one key checks the code on the screen, shows the result beside it, and leads on."""
 
+import re
+
 import nbformat
 import pytest
 from jupyterlab_session import saved
@@ -98,6 +100,22 @@ def test_shift_enter_solves_an_exercise_in_a_new_kernel_and_shows_an_experiment(
     view.evaluate("(view) => { view.scrollTop += 2000; }")
     chapter.settle()
     expect(output).not_to_be_in_viewport()
+
+
+def test_a_solved_exercise_runs_again_after_its_base_class_has(jupyterlab):
+    chapter = jupyterlab.open_lab("05")
+    starter = chapter.sources[chapter.index("class SafeStock")]
+    chapter.enter("class SafeStock")
+    chapter.check(starter.replace("Sold())", "Sold() if self.left > 0 else SoldOut()); self.left -= 1"))
+    chapter.expect_state("complete")
+
+    prompt = chapter.enter("class Stock").locator(".jp-InputPrompt")
+    count = prompt.text_content()
+    chapter.check()
+    expect(prompt).to_have_text(re.compile(rf"^(?!{re.escape(count)})\[\d+\]:$"))
+    chapter.enter("class SafeStock")
+    chapter.check()
+    chapter.expect_state("complete")  # Skipping the answer would leave the panel closed.
 
 
 def test_shift_enter_checks_the_final_project_after_any_edit(jupyterlab):
