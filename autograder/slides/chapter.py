@@ -53,8 +53,8 @@ class Chapter:
         """Report whether the source has a line that the notebook lacks.
 
         The exact check, `ds101 notebooks --check`, needs the development tools. This one skips the lines that the
-        build rewrites, such as citations.
+        build rewrites, such as citations and the options of cells.
         """
-        rewritten = re.compile(r"^(```|\+\+\+|:tags:)|@[A-Z]")
+        rewritten = re.compile(r"^(```|\+\+\+|:\w+: )|@[A-Z]")
         lines = source.read_text(encoding="utf-8-sig").splitlines()
         return any(line.strip() not in self._text for line in lines if not rewritten.search(line))

@@ -227,9 +227,10 @@ def test_an_unknown_chapter_is_refused_before_anything_is_written(tmp_path):
     assert not list(tmp_path.iterdir())
 
 
-def test_an_edited_source_is_noticed(tmp_path):
-    source = Path(shutil.copy(ROOT / "course/source/00-start-here.md", tmp_path))
-    chapter = Chapter(NOTEBOOKS[0])
+@pytest.mark.parametrize("notebook", NOTEBOOKS, ids=lambda path: path.stem[:2])
+def test_an_edited_source_is_noticed(notebook, tmp_path):
+    source = Path(shutil.copy(ROOT / "course/source" / f"{notebook.stem}.md", tmp_path))
+    chapter = Chapter(notebook)
     assert not chapter.is_older_than(source)
     source.write_text(source.read_text("utf-8") + "\nThis sentence is new.\n", "utf-8")
     assert chapter.is_older_than(source)
