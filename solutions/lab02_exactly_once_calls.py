@@ -211,8 +211,7 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # | `Read(card)`, `Charges(card, charges)` | To the server and back | A query for the number of times that a card has been charged, and its answer. |
 #
 # `self.storage` is a dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it
-# returns. Lists, dicts and sets that you read from it are read-only, and other objects are copies. To change a stored
-# value, assign a modified copy to its key.
+# returns. Stored values cannot be modified in place, so assign a modified copy.
 #
 # <details><summary>What every node can do</summary>
 #

@@ -172,7 +172,7 @@ def test_a_card_names_a_beginners_mistake():
     assert re.search(r"return Pong\(\)\n +\^ has this mistake", output)
 
 
-def test_a_replica_that_omits_its_inherited_start_is_told_so():
+def test_the_card_names_a_replicas_missing_call_of_its_inherited_start():
     assert "super().start()" in check_output("OrderedReplica", {"super().start()": "pass"})
 
 
