@@ -5,11 +5,10 @@ echoes bytes. Only one request is in flight at a time, and the median is reporte
 """
 
 import asyncio
+import multiprocessing
 import time
 from statistics import median
 from typing import Any
-
-import multiprocess
 
 from benchmarks.comparison import Comparison, measure_alternately, show
 from ds101 import Cluster, Message, Node, on
@@ -104,7 +103,7 @@ class EchoClient(asyncio.Protocol):
 
 def measure_echo() -> float:
     """Return the median round trip to an echo server in another process, in nanoseconds."""
-    context = multiprocess.get_context("spawn")
+    context = multiprocessing.get_context("spawn")
     parent_end, child_end = context.Pipe()
     process = context.Process(target=serve, args=(child_end,))
     process.start()

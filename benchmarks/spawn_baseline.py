@@ -2,20 +2,16 @@
 
 import sys
 from time import perf_counter
-from typing import Any
 
 import multiprocess
-
-
-def report_ready(connection: Any) -> None:
-    connection.send(None)
 
 
 def main(count: int) -> None:
     context = multiprocess.get_context("spawn")
     begin = perf_counter()
     pipes = [context.Pipe() for _ in range(count)]
-    processes = [context.Process(target=report_ready, args=(child_end,)) for _, child_end in pipes]
+    # On Python 3.15, multiprocess cannot pickle a function of the main module.
+    processes = [context.Process(target=child_end.send, args=(None,)) for _, child_end in pipes]
     for process in processes:
         process.start()
     for parent_end, _ in pipes:

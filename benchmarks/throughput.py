@@ -5,11 +5,11 @@ uses `send_json` and `recv_json`. ds101 also validates and numbers each message,
 the message in the trace at both ends. A second row, without a limit, shows pyzmq sending raw bytes.
 """
 
+import multiprocessing
 import time
 from collections.abc import Callable
 from typing import Any
 
-import multiprocess
 import zmq
 
 from benchmarks.comparison import Comparison, measure_alternately, show
@@ -105,7 +105,7 @@ def pull(connection: Any, as_json: bool) -> None:
 
 
 def messages_over_pyzmq(as_json: bool) -> float:
-    context = multiprocess.get_context("spawn")
+    context = multiprocessing.get_context("spawn")
     puller, pusher = context.Pipe(), context.Pipe()
     receiving = context.Process(target=pull, args=(puller[1], as_json))
     receiving.start()
