@@ -113,8 +113,8 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 # - *Logarithmic dissemination.* Each item must reach all *n* nodes within 21 + 4⌈log₂ *n*⌉ rounds of the last request,
 #   pause or partition, and each node must list it exactly once.
 # - *Message complexity.* On average, a node may send at most two messages to other nodes per round, including any
-#   replies, and two more for each `Tell` that it receives. The limit also applies while news keeps arriving. Only runs
-#   in which the network duplicates, delays or reorders messages are exempt.
+#   replies, and two more for each `Tell` that it receives. The limit also applies while news keeps arriving, and when
+#   no message is lost. Only runs in which the network duplicates, delays or reorders messages are exempt.
 #
 # Push-pull gossip with one peer per round stays within this limit. Flooding each new item to all nodes can exceed it.
 # </details>

@@ -91,6 +91,11 @@ def distinct_rumors(random: Random, n: int) -> LabSystem:
     return replace(rumors(random, n), operations=[lambda turn: Tell(f"news {turn.number}")])
 
 
+def rumors_without_loss(random: Random, n: int) -> LabSystem:
+    """Nodes whose messages all arrive. A loss would end an exchange in which two nodes reply to each other forever."""
+    return replace(rumors(random, n), fixed_faults=[])
+
+
 def rumors_on_unreliable_links(random: Random) -> LabSystem:
     """Nodes whose messages are also duplicated, reordered and delayed. The loss stays at a third, as in the task."""
     system = random.choice((rumors, distinct_rumors))(random, _cluster_size(random))

@@ -38,7 +38,14 @@ def test_the_trials_reach_every_situation_with_every_seed(lab, count):
 
 
 @pytest.mark.extended
-@pytest.mark.in_ci("failed send repeated", "futile cancellations", "ten growing", "seven owners", "deaf after a pause")
+@pytest.mark.in_ci(
+    "failed send repeated",
+    "futile cancellations",
+    "ten growing",
+    "seven owners",
+    "deaf after a pause",
+    "endless replies",
+)
 @pytest.mark.sample(20)
 @pytest.mark.parametrize("bug", BUGS)
 def test_a_solution_that_fails_in_one_situation_loses_points(bug, count):

@@ -233,6 +233,20 @@ CLAIMS = [
         ),
     ),
     Claim(
+        "and when no message is lost",
+        "different news at every node, without loss",
+        RUMOR,
+        lambda run: not events(run, "drop") and {call.node for call in served(Tell, run)} == set(run.classes),
+        bug=bug(
+            "endless replies: a node answers every message, even a reply, with the items that it lacks",
+            {
+                LEARN: "        if missing := dict.fromkeys(sorted(self.state.keys() - gossip.state), True):\n"
+                f"            self.send(peer, Gossip(missing))\n{LEARN}"
+            },
+            COMPLEXITY,
+        ),
+    ),
+    Claim(
         "some of which repeat an item",
         "a repeated item",
         RUMOR,
