@@ -16,6 +16,7 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from ds101.introspection.pickler import dumps
+from ds101.introspection.state import has_identity
 from ds101.introspection.user_code import is_user_class
 
 MAX_CACHED_CALLS = 32  # The number of calls of each cache that are watched.
@@ -36,8 +37,7 @@ class CachedCall(NamedTuple):
     @property
     def owners(self) -> list[Any]:
         """The arguments that are compared by identity, although their attributes can change, as those of `self` do."""
-        objects = (value for value in self.arguments if is_user_class(type(value)) and not isinstance(value, Enum))
-        return [value for value in objects if getattr_static(value, "__hash__") is object.__hash__]
+        return list(filter(is_keyed_by_identity, self.arguments))
 
     def was_modified(self) -> bool:
         """Return whether the function now returns something else. Its first caller may have modified the result."""
@@ -46,6 +46,13 @@ class CachedCall(NamedTuple):
             return fresh != self.result and dumps(fresh) != dumps(self.result)  # Many objects equal only themselves.
         except Exception:  # The call had keywords, or its result cannot be copied. Any later change is still seen.
             return False
+
+
+def is_keyed_by_identity(value: Any) -> bool:
+    """Return whether a value is an object of the user's whose copy would not find its entry in a cache or a dict."""
+    if not is_user_class(type(value)) or isinstance(value, Enum | type):  # Enum members and classes are never copied.
+        return False
+    return has_identity(value) or getattr_static(value, "__hash__") is object.__hash__
 
 
 def cached_calls(cache: Any) -> list[CachedCall]:
