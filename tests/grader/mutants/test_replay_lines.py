@@ -1,5 +1,6 @@
 """A report's replay line repeats the run that the report shows, and no correct solution fails it."""
 
+from itertools import count as counter
 from random import Random
 
 import pytest
@@ -9,6 +10,7 @@ from autograder.mutants import REFERENCE, labs, mutant_named
 from autograder.mutants.agreement import is_simulated
 from autograder.mutants.counterexamples import load_cases, property_of_line, simulated_trial, solution
 from autograder.mutants.replay_lines import false_alarms, problems_with_line, problems_with_report
+from ds101.labs import judge
 from ds101.labs.lab08.scenarios import OPERATOR
 from ds101.labs.lab12.given import RequestVote
 from ds101.labs.lab13.given import AppendEntries
@@ -19,6 +21,7 @@ from ds101.labs.stages.harness.harness_nodes import nodes_for
 from ds101.labs.stages.trial_runner import check_run
 from ds101.model.mode import LAB_MODE
 from ds101.trials import FullTrials
+from ds101.trials.shrinking import shrink_budget
 from ds101.trials.shrinking.reductions import requests_of, with_parts
 from ds101.verdict import Verdict
 
@@ -68,6 +71,16 @@ def test_a_crash_in_the_model_checker_is_replayed_with_the_same_headline():
 @pytest.mark.extended
 def test_a_wrong_reply_in_the_model_checker_is_replayed_with_the_same_headline():
     assert problems_with_report(mutant_named("lab10", "last arrival wins")) == []
+
+
+@pytest.mark.slow
+def test_a_run_whose_shrinking_ran_out_of_time_is_replayed_with_the_same_violation(monkeypatch):
+    monkeypatch.setattr(shrink_budget, "monotonic", counter(step=10).__next__)  # The machine is very busy.
+    mutant = mutant_named("lab06", "no fencing")
+    report = judge("lab06", *mutant.parts(), only=min(mutant.breaks), worlds=frozenset({"simulation"}))
+    reported = report.findings[report.first]
+    assert shrink_budget.OUT_OF_TIME in reported.headline
+    assert list(problems_with_line("lab06", find_lab("lab06").parts_among(mutant.parts()), reported)) == []
 
 
 @pytest.mark.slow
