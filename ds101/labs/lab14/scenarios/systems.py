@@ -263,8 +263,10 @@ def full_store_trials(names: Sequence[str], random: Random, _size: int) -> Itera
         keys = ["", *(key for shard in range(shards) for key in keys_of(shard, MANY_KEYS // shards + 1))][:MANY_KEYS]
         values = {number: f"v{number}" if number % 3 else "" for number in range(1, MANY_KEYS + 1)}
         writes = [_first_write(f"client{n % MANY_CLIENTS}", n, keys[n - 1], value) for n, value in values.items()]
-        audit = [*writes[-MANY_CLIENTS:], *(Get(AUDITOR, number, key) for number, key in enumerate(keys, start=2))]
-        calls = [*map(call, writes), call(Put(AUDITOR, 1, keys[-1], "last"), at=PHASE)]
+        reads = [Get(AUDITOR, number, key) for number, key in enumerate(keys, start=2)]
+        repeated = Get("reader", 1, keys[1])  # It is sent in every phase, so different nodes have to answer it.
+        audit = [*writes[-MANY_CLIENTS:], *reads, repeated]
+        calls = [*map(call, writes), call(repeated), call(Put(AUDITOR, 1, keys[-1], "last"), at=PHASE), call(repeated)]
         yield Trial(
             n=None,
             seed=random.randrange(2**31),
