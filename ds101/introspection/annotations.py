@@ -1,5 +1,8 @@
 """Access to annotations that may refer to undefined names, which Python evaluates lazily.
 
+`Format.STRING` replaces every name with a placeholder, so it fails on a valid annotation such as
+`Annotated[str, " or ".join(KINDS)]`. `Format.FORWARDREF` replaces only the undefined names.
+
 >>> class Node:
 ...     def greet(self, friend: "a class further down"): ...
 >>> list(signature_of(Node.greet).parameters)
@@ -14,12 +17,12 @@ from types import FunctionType
 
 def annotated_names(cls: type) -> set[str]:
     """Return the names that are annotated in the class's own body."""
-    return set(get_annotations(cls, format=Format.STRING))
+    return set(get_annotations(cls, format=Format.FORWARDREF))
 
 
 def signature_of(function: Callable[..., object]) -> inspect.Signature:
     """Return a function's signature, even if its annotations refer to undefined names."""
-    return inspect.signature(function, annotation_format=Format.STRING)
+    return inspect.signature(function, annotation_format=Format.FORWARDREF)
 
 
 def evaluate_annotations(owner: type | FunctionType) -> None:

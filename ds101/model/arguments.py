@@ -39,7 +39,7 @@ def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
         if code.co_argcount == count and not code.co_kwonlyargcount:
             return True
     try:
-        signature(function, follow_wrapped=False, annotation_format=Format.STRING).bind(*range(count))
+        signature(function, follow_wrapped=False, annotation_format=Format.FORWARDREF).bind(*range(count))
     except TypeError:
         return False
     except ValueError:  # Some built-in functions have no signature.
@@ -49,7 +49,7 @@ def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
 
 def check_options(options: Iterable[str], function: Callable[..., Any]) -> None:
     """Raise `Mistake` for an option that is not a keyword-only parameter of a function that draws a trace."""
-    parameters = signature(function, annotation_format=Format.STRING).parameters.values()
+    parameters = signature(function, annotation_format=Format.FORWARDREF).parameters.values()
     known = [parameter.name for parameter in parameters if parameter.kind is parameter.KEYWORD_ONLY]
     for option in options:
         if option not in known:

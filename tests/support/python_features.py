@@ -497,11 +497,14 @@ def first$[T](items: list[T]) -> T:
     "annotations that name later or missing classes": Feature(
         """
 from dataclasses import dataclass
+from typing import Annotated
+
+UNITS$ = ('items', 'boxes')
 
 @dataclass(OPTIONS)
 class Earlier$:
     later: Later$
-    count: int = 0
+    count: Annotated[int, ' or '.join(UNITS$)] = 0
 
 @dataclass(OPTIONS)
 class Draft$:

@@ -1,11 +1,15 @@
-"""Annotations may use forward references and undefined names, with or without the `__future__` import."""
+"""Annotations may use forward references, undefined names and calls, with or without the `__future__` import."""
 
 import subprocess
 import sys
+from typing import Annotated
 
 import pytest
 
+from ds101 import Cluster, Message, Node, Simulation, on
+from ds101.introspection.annotations import signature_of
 from ds101.introspection.shared_variables import Reach
+from ds101.model.arguments import accepts_arguments
 
 PROGRAM = """
 from dataclasses import dataclass
@@ -62,6 +66,34 @@ def test_annotations_may_use_undefined_names_in_every_runtime(header, tmp_path):
     assert result.returncode == 0, result.stderr
     watered, rejected, *grown = result.stdout.splitlines()
     assert (watered, rejected.startswith(REJECTED), grown, result.stderr) == (WATERED, True, [GROWN, GROWN], "")
+
+
+KINDS = ("fern", "moss")
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize("runtime", [Simulation, Cluster])
+def test_an_annotation_may_pass_a_variable_to_a_method_of_a_literal(runtime):
+    class Plant(Message):
+        kind: Annotated[str, " or ".join(KINDS)]
+
+    class Gardener(Node):
+        def start(self) -> Annotated[None, " or ".join(KINDS)]:
+            self.favorite = "moss"
+
+        @on(Plant)
+        def grow(self, _: Annotated[Plant, " or ".join(KINDS)], client: str):
+            self.send(client, Plant(self.favorite))
+
+    with runtime(Gardener, n=1) as world:
+        assert world.call("n1", Plant("fern")) == Plant("moss")
+
+
+def test_such_an_annotation_does_not_change_which_arguments_a_function_accepts():
+    def water(kind: Annotated[str, " or ".join(KINDS)], liters: Nothing = 1): ...  # noqa: F821
+
+    assert list(signature_of(water).parameters) == ["kind", "liters"]
+    assert [accepts_arguments(water, count) for count in range(4)] == [False, True, True, False]
 
 
 def test_restoring_shared_variables_does_not_refill_the_dict_of_an_annotated_class():

@@ -60,7 +60,10 @@ def is_general_helper(definition: Any) -> bool:
 
 
 def signature_of(function: Any) -> str:
-    signature = inspect.signature(function, annotation_format=Format.STRING)
+    try:
+        signature = inspect.signature(function, annotation_format=Format.STRING)
+    except TypeError:  # Python cannot turn the annotations of a command's options back into text.
+        signature = inspect.signature(function)
     required = [parameter for parameter in signature.parameters.values() if parameter.default is parameter.empty]
     return f"{', '.join(str(parameter.annotation) for parameter in required)} -> {signature.return_annotation}"
 
