@@ -108,6 +108,10 @@ def test_a_panel_runs_the_students_store_until_its_cell_or_its_kernel_is_restart
     expect(panel).not_to_contain_text("has been edited")
 
     second = process_ids(panel)
+    chapter.enter("class")
+    chapter.check(UNREPLICATED)  # Otherwise, the first write would crash one of the next processes too.
+    panel.scroll_into_view_if_needed()
+    expect(panel).to_contain_text("ConsistentStore has been edited")
     restart_kernel(page)
     expect(panel).to_contain_text("The kernel has stopped")
     wait_until(lambda: not any(map(psutil.pid_exists, second)))
