@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shutil
+import warnings
 from base64 import b64encode
 from contextlib import ExitStack, chdir, contextmanager, redirect_stderr, redirect_stdout
 from functools import cache
@@ -122,7 +123,8 @@ def collect_from_exchange(lab):
 def release_feedback(lab):
     """Do what `nbgrader release_feedback` does, with none of the earlier pages in the exchange."""
     shutil.rmtree(lms_files.FEEDBACK, ignore_errors=True)
-    _run_plugin(ReleaseFeedback, lab)
+    with warnings.catch_warnings(action="ignore", category=ResourceWarning):  # nbgrader does not close timestamp.txt.
+        _run_plugin(ReleaseFeedback, lab)
 
 
 def _run_plugin(plugin, lab, **options):
