@@ -24,6 +24,7 @@ from dataclasses import asdict
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
+from zipfile import ZipFile
 
 from lab_digests import is_release
 from packaging.version import Version
@@ -50,6 +51,12 @@ LINKED_CODE = "draft = 1"
 FAILED_SEED = 7
 WRITTEN_QUESTION = "reflection-telephone"
 GRADER, GRADERS_POINTS, GRADERS_COMMENT = "Łucja", 1.5, '- Name the "second" case; x ≤ y'
+MOODLE_NUMBERS = {"ada": 801, "bob": 802, "cem": 803}
+DEADLINES_WITH_STATUSES = """lab,student,due,percent_per_day,max_late_days,status
+lab05,,2026-01-01 12:00 UTC,10,1,
+lab05,bob,,,,excused
+lab05,cem,,,,withheld
+"""
 RUNTIMES = {"cluster": lambda nodes: Cluster(nodes, n=3), "simulation": lambda nodes: Simulation(nodes, n=3, seed=4)}
 
 
@@ -269,6 +276,56 @@ def course_folder(folder: Path) -> None:
             archive.add(course, "course", filter=_archived)
 
 
+def moodle_course(folder: Path) -> None:
+    """Save a course with Moodle's times, free late days, both statuses, and the grade of an answer that was replaced.
+
+    Three students are two days late, and the lab allows one free day.
+    Bob is excused, and Cem's grade is withheld. Ada's written answer is graded, and then she submits another one.
+    """
+    import nbformat
+
+    from autograder.grading.assignments.edits import name_of
+
+    notebook = nbformat.read(folder / f"{SOLVED}.ipynb", 4)
+    with tempfile.TemporaryDirectory() as temporary:
+        run_module(Path(temporary), "ds101", "init", "course")
+        course = Path(temporary, "course")
+        (course / "grading_secret").write_text("0" * 64 + "\n", encoding="utf-8")
+        (course / "deadlines.csv").write_text(DEADLINES_WITH_STATUSES, encoding="utf-8")
+        with (course / "my_course.py").open("a", encoding="utf-8") as settings:
+            settings.write("c.Ds101.late_days = 3\n")
+        collect_from_moodle(course, MOODLE_NUMBERS, nbformat.writes(notebook), "3 January 2026, 9:00 AM")
+        run_module(course, "ds101", "grade", "lab05")
+        page, grades = Path(temporary, "answers.html"), Path(temporary, "grades.csv")
+        run_module(course, "ds101", "answers", "lab05", "--student", "ada", "--output", page)
+        graders_file(page, grades)
+        run_module(course, "ds101", "import-grades", "lab05", grades, "--yes")
+        run_module(course, "ds101", "export", "--by-question", "--output", "first-marks.csv")
+
+        (answer,) = (cell for cell in notebook.cells if name_of(cell) == WRITTEN_QUESTION)
+        answer.source = "I have changed my mind."
+        collect_from_moodle(course, ["ada"], nbformat.writes(notebook), "3 January 2026, 10:00 AM")
+        run_module(course, "ds101", "grade", "lab05")
+        run_module(course, "ds101", "export", "--by-question", "--output", "marks.csv")
+        with tarfile.open(folder / "moodle-course.tar.xz", "w:xz") as archive:
+            archive.add(course, "course", filter=_archived)
+
+
+def collect_from_moodle(course: Path, students: Iterable[str], notebook: str, time: str) -> None:
+    """Read a worksheet and an archive in which each of the students has submitted a notebook at this time."""
+    rows = ["Identifier,Full name,Email address,Last modified (submission)"]
+    with tempfile.TemporaryDirectory() as downloads:
+        archive, worksheet = Path(downloads, "submissions.zip"), Path(downloads, "worksheet.csv")
+        with ZipFile(archive, "w") as files:
+            for student in students:
+                name, number = f"{student.title()} Test", MOODLE_NUMBERS[student]
+                files.writestr(f"{name}_{number}_assignsubmission_file/{SOLVED}.ipynb", notebook)
+                rows.append(f'Participant {number},{name},{student}@example.edu,"{time}"')
+        worksheet.write_text("\n".join(rows) + "\n", encoding="utf-8")
+        run_module(course, "ds101", "students", worksheet, "--lab", "lab05")
+        run_module(course, "ds101", "collect", "lab05", archive)
+
+
 def hand_in(course: Path, student: str, source: Path, time: str) -> None:
     """Collect the lab's notebook in the folder `source` as a student's submission."""
     with tempfile.TemporaryDirectory() as downloads:
@@ -326,6 +383,7 @@ def record(folder: Path) -> None:
     failed_seed(folder)
     saved_counterexamples(folder)
     course_folder(folder)
+    moodle_course(folder)
     record_stages(folder)
 
 
