@@ -15,6 +15,7 @@ from types import FunctionType
 from typing import Any
 
 from ds101.errors import Mistake
+from ds101.introspection.annotations import signature_of
 
 
 def check_seconds(name: str, value: Any, *, may_be_negative: bool = True) -> None:
@@ -49,7 +50,7 @@ def accepts_arguments(function: Callable[..., Any], count: int) -> bool:
 
 def check_options(options: Iterable[str], function: Callable[..., Any]) -> None:
     """Raise `Mistake` for an option that is not a keyword-only parameter of a function that draws a trace."""
-    parameters = signature(function, annotation_format=Format.FORWARDREF).parameters.values()
+    parameters = signature_of(function).parameters.values()
     known = [parameter.name for parameter in parameters if parameter.kind is parameter.KEYWORD_ONLY]
     for option in options:
         if option not in known:

@@ -313,13 +313,15 @@ def moodle_course(folder: Path) -> None:
 
 def collect_from_moodle(course: Path, students: Iterable[str], notebook: str, time: str) -> None:
     """Read a worksheet and an archive in which each of the students has submitted a notebook at this time."""
+    from grading_lms import moodle
+
     rows = ["Identifier,Full name,Email address,Last modified (submission)"]
     with tempfile.TemporaryDirectory() as downloads:
         archive, worksheet = Path(downloads, "submissions.zip"), Path(downloads, "worksheet.csv")
         with ZipFile(archive, "w") as files:
             for student in students:
                 name, number = f"{student.title()} Test", MOODLE_NUMBERS[student]
-                files.writestr(f"{name}_{number}_assignsubmission_file/{SOLVED}.ipynb", notebook)
+                files.writestr(moodle(name, number, f"{SOLVED}.ipynb"), notebook)
                 rows.append(f'Participant {number},{name},{student}@example.edu,"{time}"')
         worksheet.write_text("\n".join(rows) + "\n", encoding="utf-8")
         run_module(course, "ds101", "students", worksheet, "--lab", "lab05")
