@@ -26,14 +26,13 @@ def signature_of(function: Callable[..., object]) -> inspect.Signature:
 
 
 def evaluate_annotations(owner: type | FunctionType) -> None:
-    """Evaluate the annotations of a class or function now, and keep them as strings if that fails.
+    """Evaluate the annotations of a class or function now, and keep undefined names as forward references.
 
-    `from __future__ import annotations` leaves them as strings too. Without this step, any code that reads them, such
-    as `pickle`, would fail.
+    Without this step, any code that reads them, such as `pickle`, would fail.
     """
     if isinstance(owner, type) and "__annotate_func__" not in vars(owner):
         return  # The class has no annotations, or they are already values.
     try:
         owner.__annotations__  # noqa: B018  # Reading the attribute evaluates them.
     except Exception:
-        owner.__annotations__ = get_annotations(owner, format=Format.STRING)
+        owner.__annotations__ = get_annotations(owner, format=Format.FORWARDREF)

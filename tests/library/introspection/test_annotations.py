@@ -13,8 +13,11 @@ from ds101.model.arguments import accepts_arguments
 
 PROGRAM = """
 from dataclasses import dataclass
+from typing import Annotated
 
 from ds101 import Cluster, Message, Node, NodeError, Simulation, on, spawn
+
+KINDS = ("fern", "moss")
 
 class Plant(Message):
     height: int = 1
@@ -28,12 +31,13 @@ class Leaf:
 
 class Gardener(Node):
     FAVORITE: Nothing = "fern"
+    RAREST: Annotated[str, " or ".join(KINDS)] = "moss"
 
     def start(self) -> Nothing:
         self.storage["leaf"] = Leaf(1)
 
     @on(Plant)
-    def grow(self, plant: Plant, client: Nothing) -> Nothing:
+    def grow(self, plant: Annotated[Plant, " or ".join(KINDS)], client: Nothing) -> list[Nothing] | None:
         self.send(client, Plant(plant.height + 1, Leaf(2, self.storage["leaf"]), [plant]))
 
 def water(liters: Nothing) -> Nothing:
