@@ -160,7 +160,7 @@ REQUIREMENTS = {
     "nc": program("netcat-openbsd", "nc"),
     "npm": Requirement(npm_problem, is_installed_in_ci=True),
     "openssl": program("openssl", "openssl"),
-    "wine": program("wine wine64", "wine"),
+    "wine": program("wine wine64 wine64-preloader", "wine"),
     "conda": successful_command(
         "conda and this version of Python from conda-forge",
         CONDA,
