@@ -57,6 +57,9 @@ def courses(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a folder with a copy of one course at each stage of an assignment, and the files to import."""
     root = tmp_path_factory.mktemp("courses")
     course = root / "course"
+    # Otherwise, Jupyter writes the time into this file as soon as any other test has created `~/.ipython`.
+    (course / "jupyter").mkdir(parents=True)
+    (course / "jupyter/migrated").touch()
     create_assignment(course)
     (course / "deadlines.csv").write_text(DEADLINE.format("2026-10-12 23:59,UTC"), encoding="utf-8")
     (root / "list.csv").write_text("id,first_name,last_name\na,A,Test\nb,B,Test\nc,C,Test\n", encoding="utf-8")
