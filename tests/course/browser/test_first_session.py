@@ -41,6 +41,8 @@ def test_the_home_page_leads_to_chapter_00_which_runs_from_top_to_bottom(address
 
     page.get_by_role("tab", name="Home.md").click()
     page.get_by_role("link", name="Continue with Chapter 00").click()  # The student has saved nothing.
+    # The link selects its cell only when the notebook has loaded, which would take the cursor out of a new cell.
+    page.locator(".jp-Notebook:not([inert]) .jp-Cell.jp-mod-active:focus").wait_for()
     finish_a_cell_behind_the_home_page(page, notebook)
     choose(page, "Run", "runmenu:run-all")
     cells = saved(page, notebook, all_have_run)
