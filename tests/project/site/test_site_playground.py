@@ -20,6 +20,12 @@ CHECK_AND_TYPE = """() => {
   document.execCommand("insertText", false, "broken(");
 }"""
 
+# Requests are reported in order. Playwright's "networkidle" never returns if a pause in loading has already caused it.
+REPORT_EARLIER_REQUESTS = """async () => {
+  await new Promise((resolve) => requestIdleCallback(resolve));
+  await fetch(location.pathname);
+}"""
+
 
 class Playground:
     def __init__(self, page: Page, url: str) -> None:
@@ -72,7 +78,9 @@ def test_a_visitor_runs_shared_code_stops_a_loop_edits_a_node_and_gets_a_counter
     playground.visit(link_to(b"print('looping', flush=True)\nwhile True: pass"))
     shows(playground.notice, "came from a shared link")
     shows(playground.editor, "while True")
-    page.wait_for_load_state("networkidle")
+    page.evaluate(REPORT_EARLIER_REQUESTS)
+    assert "The first click downloads Python" in page.locator("#status").inner_text()
+    assert page.locator("#loading").inner_text() == ""
     assert [url for url in requests if "/python/files/" in url] == []
     assert playground.printed.inner_text() == ""
 
