@@ -189,7 +189,7 @@ def soak_sample(items: list[pytest.Item], seed: int) -> list[pytest.Item]:
 def sample_size(item: pytest.Item) -> int:
     if marker := item.get_closest_marker("sample"):
         return marker.args[0]
-    # CI already runs some cases of such a test, and `make soak` must finish within two hours.
+    # CI already runs some cases of such a test, and `make soak` already takes hours.
     return 1 if item.get_closest_marker("in_ci") else SAMPLED_CASES
 
 
