@@ -336,6 +336,28 @@ def test_a_course_folder_is_upgraded_and_keeps_its_grades_and_files(recorded: Pa
     assert [name for name in files if own.match(name) and (tmp_path / name).read_bytes() != files[name]] == []
 
 
+@pytest.mark.in_ci(NEWEST)
+@pytest.mark.extended
+@pytest.mark.grading
+@pytest.mark.needs("linux")
+@for_each("moodle-course.tar.xz")
+def test_a_course_keeps_its_late_days_its_statuses_and_the_grade_of_a_replaced_answer(recorded: Path, tmp_path):
+    files = unpack(recorded, tmp_path)
+    course = tmp_path / "course"
+
+    def exported() -> bytes:
+        run_module(course, "ds101", "export", "--by-question", "--output", "again.csv")
+        return (course / "again.csv").read_bytes()
+
+    assert files["course/marks.csv"] != files["course/first-marks.csv"]
+    assert exported() == files["course/marks.csv"]
+
+    first_answer = recorded.with_name(f"{SOLVED}.ipynb").read_text(encoding="utf-8")
+    record.collect_from_moodle(course, ["ada"], first_answer, "3 January 2026, 11:00 AM")
+    run_module(course, "ds101", "grade", "lab05", "--student", "ada")
+    assert exported() == files["course/first-marks.csv"]
+
+
 @pytest.mark.extended
 @pytest.mark.grading
 @pytest.mark.needs("linux")
