@@ -29,6 +29,7 @@ doubler | 42
 - other_users.py       refuses the connections of a computer's other users
 - acceptor.py          looks up those users in the supervisor, for a process that may be busy or paused
 - socket_table.py      asks Linux about the other end of a connection
+- socket_options.py    sets options on a connection that may have been reset
 - event_loop.py        the event loop of nodes, clients and proxies
 - timer_resolution.py  high-resolution timers on Windows
 - output.py            shows the output of processes under the running cell

@@ -9,6 +9,8 @@ from contextlib import suppress
 from multiprocessing.connection import Connection, wait
 from typing import Any
 
+from ds101.processes.socket_options import set_option
+
 ALIVE_POLL_INTERVAL = 0.1  # seconds between checks that a child that has not connected yet is still running
 MAX_BATCH_SIZE = 60 if sys.platform == "win32" else math.inf  # WaitForMultipleObjects allows 64, and Python uses a few.
 READY_POLL_INTERVAL = 0.005  # seconds between polls when the sources do not fit into one batch
@@ -16,7 +18,7 @@ READY_POLL_INTERVAL = 0.005  # seconds between polls when the sources do not fit
 
 def connection_over(link: socket.socket) -> Connection:
     """Wrap a socket in a `Connection`. Nagle's algorithm is disabled, because it delays small messages by 40 ms."""
-    link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    set_option(link, socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return Connection(link.detach())
 
 

@@ -11,6 +11,7 @@ import socket
 import struct
 from collections.abc import Callable
 
+from ds101.processes.socket_options import set_option
 from ds101.proxy.conditions import Conditions
 from ds101.proxy.log import Passage
 from ds101.proxy.pump import Broken, Pump
@@ -41,7 +42,7 @@ class Connection:
         self.up.back, self.down.back = self.down, self.up
         for sock in (client, self.server):
             configure_socket(sock)
-            sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            set_option(sock, socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.changed = asyncio.Event()
         self.settled = asyncio.Event()  # set once the attempt to connect to the server has succeeded or failed
         self.gone = ""  # the side that has vanished without closing the connection
@@ -150,7 +151,7 @@ class PeerVanished(Exception):
 def reset(sock: socket.socket) -> None:
     """Close a socket with a TCP reset (RST). Do nothing if it is already closed."""
     if sock.fileno() >= 0:
-        sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
+        set_option(sock, socket.SOL_SOCKET, socket.SO_LINGER, RESET_ON_CLOSE)
         sock.close()
 
 
@@ -165,7 +166,7 @@ def configure_socket(sock: socket.socket) -> None:
     """Make a socket non-blocking, and shrink its kernel buffers."""
     sock.setblocking(False)
     for buffer in (socket.SO_SNDBUF, socket.SO_RCVBUF):
-        sock.setsockopt(socket.SOL_SOCKET, buffer, KERNEL_BUFFER)
+        set_option(sock, socket.SOL_SOCKET, buffer, KERNEL_BUFFER)
 
 
 def first_exception(group: BaseExceptionGroup[Broken]) -> Broken:

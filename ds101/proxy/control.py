@@ -10,6 +10,7 @@ from typing import Any
 
 import msgspec
 
+from ds101.processes.socket_options import set_option
 from ds101.proxy.faults import ByteLink, Cut, Fault, HalfOpen
 from ds101.proxy.log import Log
 
@@ -83,7 +84,7 @@ class ControlClient:
     """
 
     def __init__(self, link: socket.socket, timeout: float) -> None:
-        link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        set_option(link, socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         link.settimeout(timeout)
         self.link = link
         self._numbers = itertools.count(1)

@@ -12,6 +12,7 @@ from typing import Any, Self
 from ds101.errors import LaunchError, NodeError
 from ds101.labs.functions.isolated_call import accept_connection, runner_of, start_process
 from ds101.processes import Process
+from ds101.processes.socket_options import set_option
 from ds101.world.watchdog import limit_all_threads
 
 # The socket that students' code is given: its `send` is partial on every platform.
@@ -183,7 +184,7 @@ def set_buffers(endpoint: socket.socket, size: int) -> None:
     """Set a socket's send and receive buffers to `size` bytes, or keep the defaults if `size` is 0."""
     if size:
         for option in (socket.SO_SNDBUF, socket.SO_RCVBUF):
-            endpoint.setsockopt(socket.SOL_SOCKET, option, size)
+            set_option(endpoint, socket.SOL_SOCKET, option, size)
 
 
 @contextmanager

@@ -32,6 +32,7 @@ from ds101.labs.lab01.given import (
     replaced,
     set_buffers,
 )
+from ds101.processes.socket_options import set_option
 from ds101.proxy.sock_diag import SLICE_INTERVAL, Receiver
 from ds101.verdict import Verdict
 
@@ -104,7 +105,7 @@ def ample_timeout(size: int) -> float:
 
 def reset_on_close(connection: socket.socket) -> None:
     """Make `close` reset the connection instead of ending its stream."""
-    connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    set_option(connection, socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
 class Peer:

@@ -19,6 +19,7 @@ RESETTING_SOCKETS = str(SUPPORT / "platforms" / "resetting_sockets")
 SIGNALS = "test_interrupted_start_and_end.py"  # This test sends signals that Windows does not have.
 CRASHES, PROXY = "tests/library/cluster/test_crashes.py", "tests/library/proxy/test_process.py"
 NOTEBOOK = "tests/library/cluster/test_notebook_kernel.py::test_definitions_from_other_cells_reach_the_nodes"
+PROXY_RESET = "tests/library/proxy/test_proxy.py::test_a_reset_by_one_side_reaches_the_other_after_its_data"
 NOT_REPEATED = {
     f"test_{name}.py"
     for name in (
@@ -52,9 +53,9 @@ def test_clusters_work_on_a_linux_without_process_file_descriptors():
     run_pytest(*SAMPLE, PYTHONPATH=OLD_LINUX)
 
 
-def test_clusters_work_where_a_library_does_not_survive_a_fork(count):
+def test_clusters_work_with_the_forks_and_the_sockets_of_macos(count):
     selection = "not shows_in_ps"  # The emulation does not set process titles.
-    run_pytest(*[SAMPLE, EVERYTHING][count(0, 1)], "-k", selection, PYTHONPATH=MACOS)
+    run_pytest(*[SAMPLE, EVERYTHING][count(0, 1)], PROXY_RESET, "-k", selection, PYTHONPATH=MACOS)
 
 
 def test_nothing_is_lost_where_an_exit_resets_the_connections():
