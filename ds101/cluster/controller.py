@@ -55,6 +55,7 @@ class ClusterController(ClusterState):
     def start(self) -> None:
         """Start all nodes. An interrupt is raised only during a wait, and `close` cleans up after it."""
         with uninterrupted:
+            self.thread.reserve_sockets(self.name, len(self.nodes))
             uninterrupted.open_resources.add(self.name)
             preload(self.process_class.__module__)  # Every node process needs this module.
             self.thread.run(self._listen())
@@ -69,6 +70,7 @@ class ClusterController(ClusterState):
 
     def check(self) -> None:
         self.thread.check_thread()
+        self.thread.check_alive()
         output.flush()
         self.raise_pending_errors()
         if self.closed:
@@ -203,12 +205,15 @@ class ClusterController(ClusterState):
         if not self.closed and self.thread.is_in_this_process:
             with uninterrupted:
                 try:
-                    self.thread.run(self.members.broadcast(self.live_members(), "flush", timeout=LAST_RECORDS_TIMEOUT))
+                    with suppress(LaunchError):  # The processes must end even if the loop thread has failed.
+                        flush = self.members.broadcast(self.live_members(), "flush", timeout=LAST_RECORDS_TIMEOUT)
+                        self.thread.run(flush)
                 finally:  # An interrupt may cut the wait short, but it must not prevent the shutdown.
                     self.close_nowait()
                 for member in self.members.by_id.values():
                     member.process.kill()
-                self.thread.do(lambda: None)  # Wait for the work that `close_nowait` posted to the loop.
+                with suppress(LaunchError):
+                    self.thread.do(lambda: None)  # Wait for the work that `close_nowait` posted to the loop.
         output.flush()
 
     def close_nowait(self) -> None:
@@ -216,6 +221,7 @@ class ClusterController(ClusterState):
         if not self.thread.is_in_this_process:
             return
         self.closed = True
+        self.thread.release_sockets(self.name)
         uninterrupted.open_resources.discard(self.name)
         for member in list(self.members.by_id.values()):
             member.process.kill(wait=False)

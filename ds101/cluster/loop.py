@@ -5,13 +5,15 @@ and wait for the loop thread. Calling one on the loop thread itself would deadlo
 """
 
 import asyncio
+import math
 import os
+import sys
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
 from typing import Any
 
-from ds101.errors import Mistake
+from ds101.errors import LaunchError, Mistake
 from ds101.processes import output
 from ds101.processes.event_loop import new_event_loop
 from ds101.processes.interrupts import done_event, uninterrupted
@@ -19,6 +21,9 @@ from ds101.processes.interrupts import done_event, uninterrupted
 CALLED_ON_LOOP_THREAD = "A cluster's methods cannot be called from its background thread. Call them from the cell."
 CALLED_IN_FORK = "This cluster belongs to the parent process and cannot be used after a fork. Create a new one here."
 POLL_INTERVAL = 0.05  # seconds between checks for process output during a long wait
+MAX_SOCKETS = 512 if sys.platform == "win32" else math.inf  # FD_SETSIZE in CPython's Modules/selectmodule.c
+SOCKETS_PER_NODE = 3  # the control connection, and one in each direction for the clients
+SOCKETS_PER_CLUSTER = 2  # the ports for control connections and for replies
 
 
 class LoopThread:
@@ -31,21 +36,45 @@ class LoopThread:
     def current(cls) -> LoopThread:
         """Return this process's loop thread, starting one if necessary. A forked process needs its own."""
         with uninterrupted, cls._creation_lock:
-            if cls._current is None or not cls._current.is_in_this_process:
+            if cls._current is None or not cls._current.is_in_this_process or cls._current._failure:
                 cls._current = LoopThread()
             return cls._current
 
     def __init__(self) -> None:
         self._owner = os.getpid()
         self.loop = new_event_loop()
-        self._thread = threading.Thread(target=self.loop.run_forever, name="ds101 worlds", daemon=True)
+        self._failure: BaseException | None = None
+        self._sockets: dict[str, int] = {}  # the number of sockets that the loop watches for each open cluster
+        self._thread = threading.Thread(target=self._run_loop, name="ds101 worlds", daemon=True)
         self._thread.start()
+
+    def _run_loop(self) -> None:
+        try:
+            self.loop.run_forever()
+        except BaseException as error:  # `check_alive` reports it to every thread that waits.
+            self._failure = error
+
+    def reserve_sockets(self, cluster: str, nodes: int) -> None:
+        """Reserve the sockets of a new cluster, or raise `LaunchError` if the loop could not watch that many."""
+        others = sum(self._sockets.values())
+        available = MAX_SOCKETS - others - SOCKETS_PER_CLUSTER - 1  # The loop also watches its own wakeup socket.
+        if SOCKETS_PER_NODE * nodes > available:
+            maximum = max(0, available // SOCKETS_PER_NODE)
+            advice = "Close another cluster" if others else "Use fewer nodes"
+            raise LaunchError(
+                f"This cluster can have at most {maximum} nodes, not {nodes}, because on Windows all open clusters "
+                f"share a limit of {MAX_SOCKETS} sockets. {advice}, or use a Simulation."
+            )
+        self._sockets[cluster] = SOCKETS_PER_NODE * nodes + SOCKETS_PER_CLUSTER
+
+    def release_sockets(self, cluster: str) -> None:
+        self._sockets.pop(cluster, None)
 
     def run[Result](self, coroutine: Coroutine[Any, Any, Result]) -> Result:
         """Run a coroutine on the loop and return its result. An interrupt ends the wait but not the coroutine."""
         with uninterrupted:
             self.check_thread(coroutine)
-            return _result_of(asyncio.run_coroutine_threadsafe(coroutine, self.loop))
+            return self._result_of(asyncio.run_coroutine_threadsafe(coroutine, self.loop))
 
     def do(self, function: Callable[[], object]) -> None:
         """Call a function on the loop, and wait for it to return."""
@@ -77,11 +106,18 @@ class LoopThread:
                 coroutine.close()
             raise Mistake(CALLED_ON_LOOP_THREAD if on_loop_thread else CALLED_IN_FORK)
 
+    def check_alive(self) -> None:
+        """Raise `LaunchError` if an exception has ended the loop, so that no wait for it could ever finish."""
+        if self._failure:
+            raise LaunchError(
+                f"The cluster's background thread failed with {self._failure!r}. Close the cluster and start a new one."
+            ) from self._failure
 
-def _result_of[Result](future: Future[Result]) -> Result:
-    """Wait for a future's result, and print the output of processes in the meantime."""
-    done = done_event(future)
-    while not done.wait(POLL_INTERVAL):
+    def _result_of[Result](self, future: Future[Result]) -> Result:
+        """Wait for a future's result, and print the output of processes in the meantime."""
+        done = done_event(future)
+        while not done.wait(POLL_INTERVAL):
+            output.flush()
+            self.check_alive()
         output.flush()
-    output.flush()
-    return future.result()
+        return future.result()

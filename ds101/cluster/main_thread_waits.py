@@ -8,7 +8,7 @@ from collections.abc import Callable
 from queue import Empty, SimpleQueue
 from typing import Any
 
-from ds101.cluster.loop import POLL_INTERVAL
+from ds101.cluster.loop import POLL_INTERVAL, LoopThread
 from ds101.processes import output
 from ds101.processes.interrupts import done_event
 from ds101.units import Seconds
@@ -70,6 +70,7 @@ class RealTimeWaits:
     """The waiting methods of an `Engine` that runs in wall-clock time."""
 
     def __init__(self) -> None:
+        self.thread = LoopThread.current()
         self.closed = False
         self.pending_errors = PendingErrors()
         self._soon = ImmediateCalls()
@@ -98,6 +99,7 @@ class RealTimeWaits:
         event = done_event(caller.reply)
         deadline = self._later.now() + timeout
         while not event.is_set() and (now := self._later.now()) < deadline:
+            self.thread.check_alive()
             if not self._later.run_due(now):
                 event.wait(min(deadline, self._later.next, now + POLL_INTERVAL) - now)
             output.flush()
@@ -107,6 +109,7 @@ class RealTimeWaits:
         deadline = float("inf") if timeout is None else self._later.now() + timeout
         interval = FIRST_POLL_INTERVAL
         while condition is None or not condition():
+            self.thread.check_alive()
             if self.pending_errors or self.closed:
                 return False  # Stop at once, so that the caller can report the node error or the closed cluster.
             now = self._later.now()

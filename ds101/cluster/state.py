@@ -7,7 +7,6 @@ from typing import Any
 import msgspec
 
 from ds101.cluster.clients import Clients
-from ds101.cluster.loop import LoopThread
 from ds101.cluster.main_thread_waits import RealTimeWaits
 from ds101.cluster.members import Member, Members
 from ds101.cluster.node_process import NodeProcess
@@ -37,7 +36,6 @@ class ClusterState(RealTimeWaits):
 
     def __init__(self, classes: Mapping[str, type[Node]], seed: int, first_port: int, trace_limit: int) -> None:
         super().__init__()
-        self.thread = LoopThread.current()
         self.name = f"world{next(_cluster_numbers)}"
         self.classes = dict(classes)
         self.seed = seed
