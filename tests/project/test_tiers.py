@@ -9,6 +9,7 @@ from collections import Counter
 
 import pytest
 from paths import ROOT
+from requirements import npm_problem
 from slow_list import all_rules
 
 pytestmark = pytest.mark.subprocess
@@ -230,6 +231,16 @@ def test_only_a_listed_requirement_may_skip_a_test(run, ci, missing_program):
     """
     expected = {"call": "FAILED", "marker": "ERROR", "met": "PASSED", "optional": "SKIPPED", "program": missing_program}
     assert outcomes(run(source, ci=ci)) == expected | {"sandbox": missing_program}
+
+
+@pytest.mark.needs("posix")
+@pytest.mark.parametrize(("version", "is_met"), [("v24.11.0", False), ("v26.0.0", True)])
+def test_npm_counts_only_with_a_recent_node(tmp_path, monkeypatch, version, is_met):
+    for name in ("node", "npm"):
+        (tmp_path / name).write_text(f"#!/bin/sh\necho {version}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert (npm_problem() == "") == is_met
 
 
 @pytest.mark.needs("linux")

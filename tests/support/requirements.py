@@ -113,7 +113,10 @@ def kernel_encryption_problem() -> str:
 
 
 def npm_problem() -> str:
-    return "" if shutil.which("npm") else "npm is not installed. Install Node.js 26, which includes it."
+    is_installed = shutil.which("node") and shutil.which("npm")
+    version = subprocess.check_output(["node", "--version"], text=True) if is_installed else "v0"
+    major = int(version.removeprefix("v").partition(".")[0])
+    return "" if major >= 26 else "This test needs Node.js 26 or newer, with npm. Install it from https://nodejs.org."
 
 
 def hub_proxy_problem() -> str:
@@ -138,8 +141,6 @@ REQUIREMENTS = {
     "posix": condition(os.name == "posix", "Linux or macOS"),
     "x86-64": condition(platform.machine() == "x86_64", "an x86-64 processor"),
     "root": condition(os.name == "posix" and os.geteuid() == 0, "root"),
-    "python3.12": condition(sys.version_info >= (3, 12), "Python 3.12 or later"),
-    "python3.14": condition(sys.version_info >= (3, 14), "Python 3.14 or later"),
     "numpy": condition(find_spec("numpy") is not None, "NumPy"),
     "pidfds": Requirement(pidfd_problem),
     "sock_diag": Requirement(sock_diag_problem),
