@@ -70,7 +70,6 @@ def test_students_get_the_home_page_and_instructors_formgrader(tmp_path, monkeyp
     options = []
     application = SimpleNamespace(LabApp=SimpleNamespace(launch_instance=options.extend))
     monkeypatch.setitem(sys.modules, "jupyterlab.labapp", application)
-    monkeypatch.setattr(start, "_stop_worker_threads", lambda: None)
     monkeypatch.chdir(tmp_path)
     for variable in ("PATH", "JUPYTER_CONFIG_PATH", "JUPYTER_PATH", "JUPYTER_PREFER_ENV_PATH"):
         monkeypatch.setenv(variable, "")  # This makes pytest restore the variables that `open_jupyterlab` sets.
