@@ -1,6 +1,6 @@
 r"""Text for any terminal: commands that can be pasted, and ASCII fallbacks for symbols that an encoding lacks.
 
-Redirected output on Windows has such an encoding, for example code page 1252.
+Output is UTF-8 by default, but `PYTHONIOENCODING` or `PYTHONUTF8=0` can select another encoding, such as cp1252.
 
 >>> "✓ p0 → n1, é".encode("cp1252", FALLBACK)
 b'OK p0 -> n1, \xe9'

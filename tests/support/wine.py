@@ -77,6 +77,7 @@ class Windows:
             "PATH": os.environ["PATH"],
             "HOME": str(self.folder),
             "LC_ALL": "C.UTF-8",
+            "PYTHONUTF8": "1",  # This is the default from Python 3.15 on.
             "WINEPREFIX": str(self.folder / "prefix"),
             "WINEDEBUG": "-all",
             "WINEDLLOVERRIDES": "mscoree,mshtml,winemenubuilder.exe,winedbg.exe=",  # These would open dialogs.
@@ -96,7 +97,7 @@ class Windows:
             stderr=subprocess.STDOUT,
             check=False,
         )
-        output = completed.stdout.decode("cp1252", "replace").replace("\r\n", "\n")
+        output = completed.stdout.decode(errors="replace").replace("\r\n", "\n")
         assert completed.returncode == 0, output
         return output
 

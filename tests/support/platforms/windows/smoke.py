@@ -127,7 +127,7 @@ def model_checker():
         )
 
     assert check(LoggingStore, (0, 1)).verdict is Verdict.HOLDS
-    print(check(Store, (0,)).violation)  # The output is a pipe, whose code page lacks the report's symbols.
+    print(check(Store, (0,)).violation)  # The output is a pipe, and the report has symbols that are not ASCII.
 
 
 def blocked_statement():
