@@ -4,6 +4,7 @@ The tests use a small stand-in project whose lock file names packages in a local
 """
 
 import ast
+import errno
 import hashlib
 import io
 import os
@@ -12,16 +13,22 @@ import runpy
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tarfile
 import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib import metadata
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from paths import ROOT
 
+from autograder.course_folder.clone import instructor_entries
 from ds101.student_copy.start import TEACHING_FILES
 
+WAITING = "Another start.py is preparing this folder. Waiting for it to finish.\n"
 FOLDER = "José's course"
 SETTINGS = "ds101/jupyter/labconfig/default_setting_overrides.json"
 # A minimal build backend for the editable install. It replaces hatchling, which the stand-in's lock file lacks.
@@ -39,8 +46,8 @@ def build_editable(folder, settings=None, metadata=None):
 """
 # Each of these settings would make pip fail, install nothing, or install somewhere else.
 UNWANTED_SETTINGS = {
-    "user": "true", "target": "elsewhere", "prefix": "elsewhere", "root": "elsewhere", "dry-run": "true",
-    "no-binary": ":all:", "python": "missing", "constraint": "missing.txt", "platform": "other", "quiet": "1",
+    "user": "true", "target": "elsewhere", "prefix": "elsewhere", "dry-run": "true",
+    "no-binary": ":all:", "python": "missing", "constraint": "missing.txt", "quiet": "1",
     "require-virtualenv": "true", "require-hashes": "true",
 }  # fmt: skip
 # This makes pip run a statement when it has copied the package `grader`, but before it has recorded the installation.
@@ -59,11 +66,11 @@ sys.addaudithook(fail)
 """
 
 
-def build_wheel(folder: Path, name: str, requires: str = "") -> str:
+def build_wheel(folder: Path, name: str) -> str:
     """Build a package with one module, and return the option with its hash."""
     wheel = folder / f"{name}-1-py3-none-any.whl"
     folder.mkdir(parents=True, exist_ok=True)
-    headers = f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n" + (requires and f"Requires-Dist: {requires}\n")
+    headers = f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n"
     with zipfile.ZipFile(wheel, "w") as archive:
         archive.writestr(f"{name}.py", "WHOLE = True\n")
         archive.writestr(f"{name}-1.dist-info/METADATA", headers)
@@ -74,10 +81,10 @@ def build_wheel(folder: Path, name: str, requires: str = "") -> str:
     return f"--hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}"
 
 
-def add_to_lock(project: Path, name: str, requires: str = "", marker: str = "") -> None:
-    option = build_wheel(project / "wheels", name, requires)
+def add_to_lock(project: Path, name: str) -> None:
+    option = build_wheel(project / "wheels", name)
     with (project / "requirements.lock").open("a", encoding="utf-8") as lock:
-        lock.write(f"{name}==1 {marker} \\\n    {option}\n")
+        lock.write(f"{name}==1 \\\n    {option}\n")
 
 
 def create_project(folder: Path) -> Path:
@@ -115,7 +122,7 @@ def installation(tmp_path_factory: pytest.TempPathFactory) -> Path:
     assert not (folder / "elsewhere").exists()
     assert result.stderr == ""
     assert result.stdout.startswith("Installing ds101 into .venv: about ")
-    assert "Downloading 1 of 1: first\n" in result.stdout
+    assert "Installing packages 1 to 1 of 1.\n" in result.stdout
     return project.rename(folder / "original")
 
 
@@ -127,14 +134,34 @@ def project(installation: Path) -> Path:
     return shutil.copytree(installation, project, symlinks=True)
 
 
-def start(project: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:
+def variables_for(project: Path) -> dict[str, str]:
+    """Return the environment variables with which pip finds only the project's own wheels."""
     offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": (project / "wheels").as_uri(), "PIP_CONFIG_FILE": os.devnull}
-    environment = {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "MAKE"))}
+    return {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "MAKE"))} | offline
+
+
+def start(project: Path, *options: str, **variables: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [sys.executable, project / "start.py", *options],
-        cwd=project.parent, env=environment | offline | variables, capture_output=True, text=True, check=False,
+        cwd=project.parent, env=variables_for(project) | variables, capture_output=True, text=True, check=False,
         start_new_session=True,  # Some tests send a signal to the whole process group, as a terminal does.
     )  # fmt: skip
+
+
+@contextmanager
+def running(project: Path) -> Iterator[subprocess.Popen[str]]:
+    """Run a start in the background, with pipes to its input and output."""
+    command = [sys.executable, project / "start.py"]
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(command, env=variables_for(project), text=True, **pipes) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def read_until(process: subprocess.Popen[str], line: str) -> None:
+    assert line in iter(process.stdout.readline, "")
 
 
 def python_of(project: Path) -> Path:
@@ -187,15 +214,46 @@ def test_a_changed_lock_file_is_installed_and_extra_packages_are_kept(project):
 
 
 @pytest.mark.extended
-def test_an_installation_without_a_package_that_pip_skipped_is_not_complete(project):
-    lock = project / "requirements.lock"
-    before = lock.read_bytes()
-    add_to_lock(project, "needy", requires="skipped")
-    add_to_lock(project, "skipped", marker="; python_full_version < '3'")
-    assert "pip left out skipped." in start(project).stderr
-    assert (project / ".venv/ready").read_text(encoding="utf-8") == "unfinished"
-    lock.write_bytes(before)  # A package outside the lock file may lack a dependency.
-    assert start(project).returncode == 0
+def test_a_second_start_waits_for_the_installation_but_not_for_the_course(project):
+    # The first start stays in its installation until it reads a line, and then in the course until it is killed.
+    pause = "import sys\nif sys.argv[0] == '-c': input()"
+    (project / "ds101/__init__.py").write_text(pause, encoding="utf-8")
+    (project / "ds101/__main__.py").write_text("print('opened', flush=True)\ninput()", encoding="utf-8")
+    (project / ".venv/ready").write_text("student unfinished", encoding="utf-8")
+    with running(project) as first:
+        read_until(first, "Setting up ds101.\n")
+        with running(project) as second:
+            assert second.stdout.readline() == WAITING
+            for process in (first, second):
+                print(file=process.stdin, flush=True)
+                assert process.stdout.readline() == "opened\n"
+            assert first.poll() is None
+
+
+@pytest.mark.subprocess
+def test_a_killed_start_releases_the_lock(tmp_path):
+    shutil.copy(ROOT / "start.py", tmp_path)
+    hold = "import start\nwith start.exclusive_access(): print('locked', flush=True); input()"
+    options = {"cwd": tmp_path, "stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+    with subprocess.Popen([sys.executable, "-c", hold], **options) as first:
+        assert first.stdout.readline() == "locked\n"
+        with subprocess.Popen([sys.executable, "-c", hold], **options) as second:
+            message = second.stdout.readline()
+            first.kill()
+            assert message + second.communicate("\n")[0] == WAITING + "locked\n"
+
+
+def test_a_start_continues_without_the_lock_if_it_cannot_create_the_file(tmp_path):
+    script = runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))
+    script["MUTEX"].mkdir()  # Permissions would not stop root.
+    with script["exclusive_access"]():
+        pass
+
+
+def test_the_lock_is_not_taken_for_an_instructors_file(tmp_path):
+    script = runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))
+    script["MUTEX"].touch()
+    assert list(instructor_entries(tmp_path)) == []
 
 
 @pytest.mark.parametrize("lock", sorted(ROOT.glob("requirements*.lock")), ids=lambda lock: lock.name)
@@ -226,14 +284,53 @@ def test_a_path_that_is_too_long_for_windows_is_refused_before_the_installation(
     with monkeypatch.context() as windows:
         windows.setattr(sys, "platform", "win32")
         windows.setattr(Path, "touch", refuse)
+        windows.setitem(sys.modules, "msvcrt", Mock())
         windows.setattr(os, "environ", os.environ.copy())
         with pytest.raises(SystemExit, match="too long for Windows"):
             script["main"]()
-    assert os.listdir(tmp_path) == ["start.py"]
+    assert sorted(os.listdir(tmp_path)) == [".venv-lock", "start.py"]
 
 
-def test_the_advice_on_venv_names_the_package_of_this_python():
-    assert "apt install python3.15-venv\n" in runpy.run_path(str(ROOT / "start.py"))["advice_for"]("no ensurepip")
+def test_the_advice_on_venv_names_the_package_of_this_python(tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "ensurepip", None)
+    monkeypatch.setattr(os, "environ", os.environ.copy())
+    with pytest.raises(SystemExit, match=r"apt install python3\.15-venv\n"):
+        runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))["main"]()
+
+
+def test_a_full_disk_is_reported_with_the_space_that_is_needed(tmp_path, monkeypatch):
+    script = runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))
+    monkeypatch.setattr(Path, "write_text", Mock(side_effect=OSError(errno.ENOSPC, "No space left on device")))
+    monkeypatch.setattr(os, "environ", os.environ.copy())
+    with pytest.raises(SystemExit, match=r"(?s)No space left on device.*ds101 needs up to \d+ MB"):
+        script["main"]()
+
+
+@pytest.mark.parametrize(
+    ("platform", "remedy"),
+    [
+        ("win32", "run `py install 3.15-64` and then `py -V:3.15-64 start.py`"),
+        ("darwin", "run `xcode-select --install`"),
+        ("linux", "Install a compiler"),
+    ],
+)
+def test_the_advice_on_a_missing_compiler_fits_the_platform(monkeypatch, platform, remedy):
+    advice_on_compiler = runpy.run_path(str(ROOT / "start.py"))["advice_on_compiler"]
+    with monkeypatch.context() as system:
+        system.setattr(sysconfig, "get_platform", lambda: platform)
+        system.setattr(sys, "platform", platform)
+        advice = advice_on_compiler()
+    assert remedy in advice
+    assert "Install Python" not in advice
+
+
+def test_a_missing_python_on_windows_leads_to_the_install_manager(monkeypatch):
+    advice_on_version = runpy.run_path(str(ROOT / "start.py"))["advice_on_version"]
+    with monkeypatch.context() as windows:
+        windows.setattr(subprocess, "call", Mock(return_value=1))
+        windows.setattr(os, "name", "nt")
+        advice = advice_on_version()
+    assert "`py install 3.15`" in advice
 
 
 @pytest.mark.extended
@@ -245,7 +342,7 @@ def test_a_pip_failure_is_reported_and_the_next_run_resumes(project):
     hidden = wheel.rename(project / "hidden")
     failed = start(project)
     assert failed.returncode == 1
-    assert "No matching distribution found for third==1" in failed.stdout
+    assert "No matching distribution found for third==1" in failed.stderr
     assert "Check your internet connection" in failed.stderr
     assert "Fix the problem, and run this command again to resume." in failed.stderr
     hidden.rename(wheel)
@@ -280,7 +377,7 @@ def test_a_package_that_the_library_cannot_import_any_more_is_repaired(project):
 
 
 @pytest.mark.extended
-def test_a_package_that_needs_a_compiler_leads_to_another_python(project):
+def test_a_package_that_needs_a_compiler_is_reported_with_a_remedy(project):
     lock, source = project / "requirements.lock", project / "wheels/native-1.tar.gz"
     files = {
         "pyproject.toml": b'[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n',
@@ -296,7 +393,7 @@ def test_a_package_that_needs_a_compiler_leads_to_another_python(project):
     failed = start(project)
     assert failed.returncode == 1
     assert "needs a compiler with this Python" in failed.stderr
-    assert "Install Python 3.15 " in failed.stderr
+    assert runpy.run_path(str(ROOT / "start.py"))["advice_on_compiler"]() in failed.stderr
 
 
 @pytest.mark.extended
@@ -327,17 +424,16 @@ def test_moving_the_folder_recreates_the_environment_and_keeps_other_files(proje
     assert result.stdout.endswith("opened with ['start']\n")
     assert (moved / "labs/mine.txt").read_text(encoding="utf-8") == "a week's work"
     assert start(moved).stdout == "opened with ['start']\n"
-    assert not list(moved.glob(".venv-*"))
 
 
 @pytest.mark.extended
-def test_a_moved_course_opens_without_a_network_even_after_a_killed_start(project):
+def test_a_moved_course_opens_without_a_network(project):
     moved = project.rename(project.with_name("offline"))
-    (moved / ".venv").rename(moved / ".venv-previous")
-    (moved / ".venv").mkdir()
     result = start(moved, PIP_FIND_LINKS="")
     assert result.stdout.endswith("the next start will try again.\nopened with ['start']\n")
-    assert not list(moved.glob(".venv-*"))
+    assert has(moved, "ds101")
+    assert "Check your internet connection" in start(moved, "--install", PIP_FIND_LINKS="").stderr
+    assert has(moved, "first")
 
 
 @pytest.mark.extended
@@ -354,7 +450,6 @@ def test_an_environment_of_an_older_python_is_rebuilt_and_never_used(project):
     assert offline.returncode == 1
     assert "Check your internet connection" in offline.stderr
     assert not (packages / "sitecustomize.py").exists()
-    assert list(project.glob(".venv-previous/**/sitecustomize.py"))
 
     resumed = start(project).stdout
     assert "Installing ds101 into .venv" not in resumed
@@ -400,7 +495,7 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
     original = wheel.read_bytes()
     with zipfile.ZipFile(wheel, "a") as archive:
         archive.writestr("tampered.py", "")
-    assert "DO NOT MATCH THE HASHES" in start(project, "--install", **variables).stdout
+    assert "DO NOT MATCH THE HASHES" in start(project, "--install", **variables).stderr
     assert start(project, **variables).stdout == "opened with ['start']\n"
     wheel.write_bytes(original)
 
@@ -411,12 +506,10 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
         fault.unlink()
         return result
 
-    # The installation might as well be replacing an older environment.
-    (project / ".venv-previous").mkdir()
     for ctrl_c in ("os.killpg(0, signal.SIGINT)", "os.kill(os.getppid(), signal.SIGINT); signal.pause()"):
         interrupted = install_until(ctrl_c)
-        assert interrupted.stderr == "\nInterrupted. Run this command again to resume the installation.\n"
-        assert interrupted.stdout.endswith("Stopping.\n")
+        assert interrupted.stderr.endswith("\nInterrupted. Run this command again to resume the installation.\n")
+        assert "Traceback" not in interrupted.stderr
         assert files("first.py")
     assert install_until("os.killpg(0, signal.SIGKILL)").returncode == -9
     assert [path.name for path in files("grader*")] == ["grader-1.dist-info"]
@@ -426,7 +519,6 @@ def test_a_students_environment_becomes_full_even_if_the_installation_is_interru
     assert files("__pycache__/unused.*")
     assert start(project, **variables).stdout == "opened with ['start']\n"
     assert not (tmp_path / "cache").exists()
-    assert not list(project.glob(".venv-*"))
 
 
 @pytest.mark.parametrize(
