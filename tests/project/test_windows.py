@@ -29,7 +29,7 @@ def windows(tmp_path_factory):
         windows.boot()
         windows.install_python()
         windows.copy_course()
-        assert "Downloading 1 of " in windows.run(windows.python, "start.py", "--install", cwd=windows.course)
+        assert "Installing ds101" in windows.run(windows.python, "start.py", "--install", cwd=windows.course)
         windows.patch_psutil()
         (windows.course / "labs").mkdir()
         yield windows
