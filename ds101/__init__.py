@@ -94,7 +94,7 @@ if TYPE_CHECKING:
     from ds101.trace import Trace as Trace
     from ds101.verdict import Verdict as Verdict
 
-__version__ = "2.1.0"
+__version__ = "2.2.0.dev0"
 
 # Reports contain symbols such as arrows, which would make `print` raise in a script whose output is redirected.
 _use_fallbacks(in_unicode=False)
