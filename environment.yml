@@ -1,5 +1,4 @@
-# The environment for conda and Binder.
-# Python must be pinned as `python=X.Y`. Binder ignores any other form and uses its default version.
+# The environment for conda.
 name: ds101
 channels:
   - conda-forge

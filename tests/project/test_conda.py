@@ -1,4 +1,4 @@
-"""The conda environment in `environment.yml`, which Binder also uses, can be created and can run a chapter.
+"""The conda environment in `environment.yml` can be created and can run a chapter.
 
 Conda's Python is built for old Linux systems, so it lacks some functions that other builds have.
 """
