@@ -6,6 +6,7 @@ import re
 import runpy
 import subprocess
 import tomllib
+from collections.abc import Iterable
 from itertools import pairwise
 from pathlib import Path
 
@@ -40,18 +41,15 @@ def tracked(tmp_path_factory: pytest.TempPathFactory) -> list[Path]:
     return [path for path in paths if path.is_file()]
 
 
-def requirements(*groups: list[str]) -> dict[str, Requirement]:
-    parsed = [Requirement(line) for line in itertools.chain(*groups)]
-    return {canonicalize_name(requirement.name): requirement for requirement in parsed}
+def applicable(lines: Iterable[str], platform: dict[str, str]) -> list[Requirement]:
+    parsed = [Requirement(line) for line in lines]
+    return [requirement for requirement in parsed if not requirement.marker or requirement.marker.evaluate(platform)]
 
 
-def locked() -> dict[str, list[str]]:
-    """Return the pinned versions of each package. There may be a different one for each Python version."""
-    pins: dict[str, list[str]] = {}
-    text = (ROOT / "requirements.lock").read_text(encoding="utf-8")
-    for name, version in re.findall(r"^([\w.-]+)(?:\[.*\])?==([\w.!+-]+)", text, re.M):
-        pins.setdefault(canonicalize_name(name), []).append(version)
-    return pins
+def locked(platform: dict[str, str]) -> dict[str, str]:
+    """Return the version of each package that is pinned for a platform."""
+    lines = re.findall(r"^(\w.*) \\$", (ROOT / "requirements.lock").read_text(encoding="utf-8"), re.M)
+    return {pin.name: str(pin.specifier).removeprefix("==") for pin in applicable(lines, platform)}
 
 
 def test_every_way_to_install_names_the_same_python():
@@ -72,12 +70,15 @@ def test_every_upper_bound_has_a_reason_beside_it():
     assert [line for above, line in capped if "#" not in line and not above.startswith("#")] == []
 
 
-def test_the_lock_file_pins_every_dependency():
-    pins = locked()
-    for name, requirement in requirements(PROJECT["dependencies"], *EXTRAS.values()).items():
+@pytest.mark.parametrize("machine", ["x86_64", "arm64", "ARM64"])
+@pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
+def test_the_lock_file_pins_every_dependency(system, machine):
+    platform = {"sys_platform": system, "platform_machine": machine}
+    pins = locked(platform)
+    for requirement in applicable(itertools.chain(PROJECT["dependencies"], *EXTRAS.values()), platform):
+        name = canonicalize_name(requirement.name)
         assert name in pins, f"{name} is not in the lock file. Run `make lock`."
-        for version in pins[name]:
-            assert version in requirement.specifier, f"{name} {version} is outside {requirement}. Run `make lock`."
+        assert pins[name] in requirement.specifier, f"{name} {pins[name]} is outside {requirement}. Run `make lock`."
 
 
 @pytest.mark.parametrize("name", ["requirements.lock", "requirements-student.lock", "requirements-hub.lock"])

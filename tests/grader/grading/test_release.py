@@ -108,8 +108,9 @@ def test_the_bundles_lock_file_has_only_the_student_packages(released: Path) -> 
     students, full = (set(re.findall(r"^[\w-]+(?:\[.*\])?==[\w.]+", lock, re.M)) for lock in locks)
     assert students < full, "The two lock files must pin the same versions. Run `make lock`."
     names = {pin.split("==")[0] for pin in students}
-    assert {"jupyterlab", "matplotlib", "hatchling"} <= names  # The last one installs the bundle.
+    assert {"jupyterlab", "hatchling"} <= names  # The last one installs the bundle.
     assert not names & {"nbgrader", "distributed", "pytest", "playwright", "uv"}
+    assert not names & {"matplotlib", "numpy", "pillow", "debugpy"}  # These would double the size.
 
 
 @pytest.mark.subprocess
