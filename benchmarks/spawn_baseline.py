@@ -11,6 +11,7 @@ def main(count: int) -> None:
     begin = perf_counter()
     pipes = [context.Pipe() for _ in range(count)]
     # On Python 3.15, multiprocess cannot pickle a function of the main module.
+    # See https://github.com/uqfoundation/dill/issues/753.
     processes = [context.Process(target=child_end.send, args=(None,)) for _, child_end in pipes]
     for process in processes:
         process.start()
