@@ -110,7 +110,7 @@ def test_the_bundles_lock_file_has_only_the_student_packages(released: Path) -> 
     names = {pin.split("==")[0] for pin in students}
     assert {"jupyterlab", "hatchling"} <= names  # The last one installs the bundle.
     assert not names & {"nbgrader", "distributed", "pytest", "playwright", "uv"}
-    assert not names & {"matplotlib", "numpy", "pillow", "debugpy"}  # These would double the size.
+    assert not names & {"matplotlib", "numpy", "pillow", "debugpy", "widgetsnbextension"}  # These double the size.
 
 
 @pytest.mark.subprocess
