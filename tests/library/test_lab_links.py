@@ -12,6 +12,7 @@ from types import SimpleNamespace
 import nbformat
 import pytest
 from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
+from jupyterlab_server.config import get_static_page_config
 from nbformat.sign import MemorySignatureStore, NotebookNotary
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
@@ -54,6 +55,17 @@ def test_the_file_manager_has_the_parameters_that_jupytext_looks_for():
     assert list(ours) == list(usual)
 
 
+def launch_options(tmp_path, monkeypatch, chapters):
+    options = []
+    application = SimpleNamespace(LabApp=SimpleNamespace(launch_instance=options.extend))
+    monkeypatch.setitem(sys.modules, "jupyterlab.labapp", application)
+    monkeypatch.chdir(tmp_path)
+    for variable in ("PATH", "JUPYTER_CONFIG_PATH", "JUPYTER_PATH", "JUPYTER_PREFER_ENV_PATH"):
+        monkeypatch.setenv(variable, "")  # This makes pytest restore the variables that `open_jupyterlab` sets.
+    start.open_jupyterlab(tmp_path, chapters, ["--KernelManager.transport_encryption=disabled"])
+    return options
+
+
 @pytest.mark.parametrize(
     ("chapters", "files", "has_formgrader"),
     [
@@ -67,16 +79,19 @@ def test_the_file_manager_has_the_parameters_that_jupytext_looks_for():
 def test_students_get_the_home_page_and_instructors_formgrader(tmp_path, monkeypatch, chapters, files, has_formgrader):
     for name in files:
         (tmp_path / name).mkdir()
-    options = []
-    application = SimpleNamespace(LabApp=SimpleNamespace(launch_instance=options.extend))
-    monkeypatch.setitem(sys.modules, "jupyterlab.labapp", application)
-    monkeypatch.chdir(tmp_path)
-    for variable in ("PATH", "JUPYTER_CONFIG_PATH", "JUPYTER_PATH", "JUPYTER_PREFER_ENV_PATH"):
-        monkeypatch.setenv(variable, "")  # This makes pytest restore the variables that `open_jupyterlab` sets.
-    start.open_jupyterlab(tmp_path, chapters, ["--KernelManager.transport_encryption=disabled"])
+    options = launch_options(tmp_path, monkeypatch, chapters)
     assert any(option.endswith(f"{CourseFiles.__module__}.CourseFiles") for option in options) == bool(chapters)
     assert ("--LabApp.default_url=/lab/tree/Home.md" in options) == bool(chapters)
     assert (str(start.PACKAGE / "jupyter/student") not in os.environ["JUPYTER_CONFIG_PATH"]) == has_formgrader
+
+
+@pytest.mark.parametrize("has_debugpy", [True, False])
+def test_jupyterlabs_debugger_is_hidden_if_it_cannot_work(tmp_path, monkeypatch, has_debugpy):
+    if not has_debugpy:
+        monkeypatch.setitem(sys.modules, "debugpy", None)
+    launch_options(tmp_path, monkeypatch, "course")
+    disabled = get_static_page_config(level="all")["disabledExtensions"]
+    assert ("@jupyterlab/debugger-extension" in disabled) != has_debugpy
 
 
 def test_a_copy_without_outputs_keeps_its_code_folded():
