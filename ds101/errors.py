@@ -70,7 +70,8 @@ class Mistake(Ds101Error, TypeError):
 
     Attributes:
         subject: The name of the message or timer type that has no handler or is defined twice, if there is one.
-            It is `UNCOPYABLE` if a node tried to keep a value that cannot be copied.
+            It is `UNCOPYABLE` if a node tried to keep a value that cannot be copied, and `LOST_CHANGE` if it changed a
+            copy of a stored value and then dropped it.
         is_located: Whether the message shows the user's line between the problem and the remedy.
     """
 

@@ -37,9 +37,8 @@ class RunningStorage(Storage):
         self._encodings = self._encodings_by_form[self.is_canonical]
         super().__setitem__(key, value)
 
-    def __getitem__(self, key: str) -> Any:
-        self._saved[key] = pickled(self._saved[key], False, False)
-        return super().__getitem__(key)
+    def _decode(self, data: bytes) -> Any:
+        return super()._decode(pickled(data, False, False))
 
     def _encode(self, key: str, value: Any) -> bytes:
         if not self.is_canonical and (data := dumps_if_plain(value)) is not None:

@@ -10,7 +10,7 @@
 - size_limits.py       the limits on the size of a solution's data during a check
 - encoding_cache.py    reusing the bytes of a large immutable value that is stored again
 - frozen.py            read-only lists, dicts and sets
-- loaded_values.py     the error for changing a value that was read from storage
+- loans.py             the copies that a handler reads from storage, and how a lost change is noticed
 - node_validation.py   checks that run when a node class is defined
 - untyped_values.py    the encoding of fields that are annotated with `Any` or `object`
 - field_codecs.py      validation and JSON encoding of message fields

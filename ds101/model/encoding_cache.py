@@ -4,8 +4,9 @@ A common design stores its term, its vote and its whole log in every handler, al
 them. Encoding the log each time can take most of a long run, such as one in which a leader keeps retrying.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from enum import Enum
 from operator import is_
 from typing import Any
 
@@ -32,7 +33,7 @@ class EncodingCache:
         latest = self._latest.get(key)
         if latest is not None and _are_identical(latest.members, _members(value)):
             if latest.is_immutable is None:
-                latest.is_immutable = _are_immutable(latest.members[1:], len(latest.data))
+                latest.is_immutable = are_immutable(latest.members[1:], len(latest.data))
             return latest.data if latest.is_immutable else encode(key, value)
         data = encode(key, value)
         if len(data) >= MIN_BYTES:
@@ -58,16 +59,21 @@ def _are_identical(first: tuple[Any, ...], second: tuple[Any, ...]) -> bool:
     return len(first) == len(second) and all(map(is_, first, second))
 
 
-def _are_immutable(members: tuple[Any, ...], max_objects: int) -> bool:
-    """Return whether these consist only of scalars, tuples and frozen dataclasses. The limit ends a cycle."""
+def are_immutable(members: Iterable[Any], max_objects: int) -> bool:
+    """Return whether these consist only of scalars, enums, tuples and frozen dataclasses. The limit ends a cycle."""
     level = list(members)
-    while kinds := set(map(type, level)) - IMMUTABLE:
+    while kinds := {kind for kind in set(map(type, level)) - IMMUTABLE if not issubclass(kind, Enum)}:
         max_objects -= len(level)
-        if max_objects < 0 or not all(kind is tuple or _is_frozen_dataclass(kind) for kind in kinds):
+        if max_objects < 0 or not all(_is_tuple(kind) or _is_frozen_dataclass(kind) for kind in kinds):
             return False
-        parents = (value if type(value) is tuple else vars(value).values() for value in level if type(value) in kinds)
+        compound = (value for value in level if type(value) in kinds)
+        parents = (value if isinstance(value, tuple) else vars(value).values() for value in compound)
         level = [child for parent in parents for child in parent]
     return True
+
+
+def _is_tuple(kind: type) -> bool:
+    return issubclass(kind, tuple) and not kind.__dictoffset__  # A subclass with a `__dict__` can change.
 
 
 def _is_frozen_dataclass(kind: type) -> bool:

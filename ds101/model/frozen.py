@@ -1,7 +1,7 @@
 """Read-only lists, dicts and sets.
 
-A node gets a read-only copy when it reads from its storage or uses a mutable global. Modifying the original in place
-would appear to work, but the change would either be lost in a crash or be shared between nodes without a message.
+A node in a process of its own gets a read-only copy of each mutable global. Modifying the original in place would
+appear to work, but nodes that share a process would then share the change without a message.
 
 >>> log = freeze([1, {"a": 2}], "The log can't be changed in place.")
 >>> log[1]["a"], [*log, 3]
@@ -19,12 +19,11 @@ from typing import Any, NoReturn
 
 from ds101.errors import Mistake
 from ds101.introspection.state import IMMUTABLE, frozendict, sentinel
-from ds101.model.loaded_values import explain_refusal
 
 
 def _raising_methods(*names: str) -> dict[str, Callable[..., NoReturn]]:
     def refuse(self: Any, *_: Any, **__: Any) -> NoReturn:
-        raise Mistake(explain_refusal(self, self.reason))
+        raise Mistake(self.reason)
 
     return dict.fromkeys(names, refuse)
 

@@ -10,8 +10,6 @@ from typing import Any
 from ds101.errors import Mistake
 from ds101.introspection.source_location import SourceLocation, current_user_frame
 from ds101.introspection.state import MUTABLE
-from ds101.model.frozen import FrozenDict, FrozenList, FrozenSet
-from ds101.model.loaded_values import STORAGE_PREFIX
 
 NOTES = "__ds101_shared__"  # The key in a node's `__dict__` for the location of each such assignment, by attribute.
 
@@ -33,7 +31,7 @@ def reject_sharing(attributes: dict[str, Any]) -> None:
     # An earlier note may be from a harmless swap of the attribute that a later line copied.
     for name, location in reversed(attributes.pop(NOTES, {}).items()):
         value = attributes.get(name)
-        if not isinstance(value, MUTABLE) or _is_from_storage(value):
+        if not isinstance(value, MUTABLE):
             continue
         if (other := _other_holder(attributes, name, value)) is not None:
             error = Mistake(
@@ -43,14 +41,6 @@ def reject_sharing(attributes: dict[str, Any]) -> None:
             )
             error.__ds101_places__ = [location]  # type: ignore[attr-defined]  # The traceback no longer has that line.
             raise error
-
-
-def _is_from_storage(value: Any) -> bool:
-    """Return whether a container is a read-only copy of a stored one, which two reads of a key may both return.
-
-    Constants do not count. Only some runtimes make them read-only, and all runtimes must give the same verdict.
-    """
-    return isinstance(value, FrozenList | FrozenDict | FrozenSet) and value.reason.startswith(STORAGE_PREFIX)
 
 
 def _other_holder(attributes: dict[str, Any], name: str, value: Any) -> str | None:

@@ -195,6 +195,7 @@ class HandlerRunner:
         else:
             handler(*arguments)
         reject_sharing(vars(node))
+        node.storage.end_loans(attributes_of(node))
         limit_node(node, MAX_ENCODED_BYTES)  # Each step copies the state, so it must be smaller than in a trial.
 
     def _encode_attributes(self, node: Node) -> CanonicalValue:
