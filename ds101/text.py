@@ -7,12 +7,15 @@
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
+from enum import Enum
 from itertools import combinations
 from typing import Any
 
 MAX_VALUE_LENGTH = 32  # The maximum length of a field's value on a label.
 MAX_DEPTH = 3  # The number of nesting levels that are shown.
 MAX_ITEMS = 4  # The number of items that are shown of a list or a mapping.
+MISSING = "–"  # The text for an attribute or a storage key that does not exist.
+STORED = "storage["  # The beginning of every `stored_name`.
 MAX_EXTRA_DIGITS = 17  # A float has no more significant digits than this.
 # The Python syntax for each tag of `ds101.model.untyped_values`, with items and without.
 TAGGED_COLLECTIONS = {
@@ -98,6 +101,11 @@ def join_names(names: Iterable[str], conjunction: str = "and") -> str:
     return f"{', '.join(first)} {conjunction} {last}" if first else last
 
 
+def stored_name(key: str) -> str:
+    """Return the name of a storage key among a node's attributes, in `change` events and in reports."""
+    return f"{STORED}{key!r}]"
+
+
 def call_text(name: str, body: Mapping[str, Any], max_length: int = MAX_VALUE_LENGTH) -> str:
     """Format a message as a constructor call, truncating each value to `max_length` characters."""
     fields = ", ".join(f"{key}={value_text(value, max_length)}" for key, value in body.items())
@@ -106,6 +114,9 @@ def call_text(name: str, body: Mapping[str, Any], max_length: int = MAX_VALUE_LE
 
 def value_text(value: Any, max_length: int, depth: int = 1) -> str:
     """Format a field's value as a Python literal, or as a constructor call if it is a nested message."""
+    if isinstance(value, Enum) and value.name:
+        qualified = f"{type(value).__name__}.{value.name}"
+        return qualified if len(qualified) <= max_length else truncate(value.name, max_length)
     if value is None or isinstance(value, bool | int):
         return truncate(repr(value), max_length)
     if isinstance(value, str):

@@ -54,8 +54,8 @@ class Cluster(World):
         seed: The seed for each node's `self.random` and for random faults. Timing is real, so runs can still differ.
         first_port: The first of the consecutive TCP ports on which the nodes listen. By default, free ports are chosen.
         trace_limit: The maximum number of events that the trace keeps.
-        watch: If True, the trace also records how each handler changed its node's attributes. Pass a list of names to
-            watch only those attributes.
+        watch: If True, the trace also records how each handler changed its node's attributes and storage. Pass a list
+            of names to watch only those attributes.
 
     Raises:
         Mistake: The arguments do not describe a valid cluster.

@@ -14,7 +14,6 @@ from ds101.checks.render import with_code
 from ds101.debugger.lead import Lead
 from ds101.debugger.recording import Change, Function, Recording, Step
 from ds101.draw.changes import changed
-from ds101.event import base_name
 from ds101.introspection.source_location import link_to
 from ds101.model import untyped_values
 from ds101.model.codec_base import DecodeError
@@ -83,7 +82,7 @@ def _heading(recording: Recording, lead: Lead) -> str:
     step, event = lead.step, lead.step.event
     time = f", at {duration(event.at)}" if recording.trace.timed else ""
     action = {
-        "deliver": f"receives {_short(step.trigger)} from {base_name(event.src)}",
+        "deliver": f"receives {_short(step.trigger)} from {recording.naming(event.src)}",
         "fire": f"handles the timer {_short(step.trigger)}",
         "start": "starts",
         "restart": "restarts after a crash",
@@ -99,7 +98,7 @@ def _details(recording: Recording, lead: Lead) -> Iterator[tuple[str, str]]:
         "Before": _values_read(recording, step),
         "Changed": _changes(step.attributes) or ["no attribute"],
         "Stored": _changes(step.storage),
-        "Sent": _sent(step),
+        "Sent": _sent(recording, step),
         "Timers": [f"{event.kind} {event.type}" for event in effects if event.kind in ("set", "cancel")],
         "Logged": [_short(event.detail) for event in effects if event.kind == "log"],
         "Printed": [_short(line) for line in step.printed.splitlines()],
@@ -130,11 +129,12 @@ def _changes(changes: Mapping[str, Change]) -> list[str]:
     return [changed(name, old or MISSING, new or MISSING, MAX_VALUE) for name, (old, new) in changes.items()]
 
 
-def _sent(step: Step) -> list[str]:
+def _sent(recording: Recording, step: Step) -> list[str]:
     """Describe the messages that a step sent. A broadcast takes one entry."""
     events = (send.event for send in step.sends)
+    decoded = recording.program.decoded_fields
     return [
-        f"{_message(name, body)} to {_short(', '.join(base_name(event.dst) for event in copies))}"
+        f"{_message(name, decoded(name, body))} to {_short(', '.join(recording.naming(event.dst) for event in copies))}"
         for (name, body), copies in groupby(events, attrgetter("type", "body"))
     ]
 

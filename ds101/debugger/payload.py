@@ -211,8 +211,8 @@ class _Encoder:
         return {
             "text": self._text(self._contents(send)),
             "type": send.type,
-            "from": base_name(send.src),
-            "to": base_name(send.dst),
+            "from": run.recording.naming(send.src),
+            "to": run.recording.naming(send.dst),
             "origin": run.stop_of[send.id],
             "line": line and self._line(line),
             "fates": [self._fate(fate) for fate in run.fates.get(send.id, ())],
@@ -226,12 +226,12 @@ class _Encoder:
         return [stop, (format_cause(end.detail) or "lost") if end.kind == "drop" else ""]
 
     def _contents(self, send: Event) -> str:
-        """Return a message as its receiver saw it, or in its JSON form if no handler received it."""
+        """Return a message as its receiver saw it, or as it was sent if no handler received it."""
         run = self._run
         for fate in run.fates.get(send.id, ()):
             if fate.kind == "deliver" and (step := run.stops[run.stop_of[fate.id]].step):
                 return step.trigger
-        return call_text(send.type, send.body)
+        return call_text(send.type, run.recording.program.decoded_fields(send.type, send.body))
 
     def _function(self, function: Function) -> dict[str, Any]:
         lines = self._run.recording.sources[function.file].lines[function.first - 1 : function.last]

@@ -7,15 +7,18 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import redirect_stdout
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from math import inf
 from time import process_time
 from types import CodeType
 from typing import Any, NamedTuple, TextIO
 
 from ds101.debugger.line_tracer import Line, LineTracer
+from ds101.draw.addresses import Naming, naming_for
 from ds101.errors import Ds101Error, Mistake
 from ds101.event import number_steps
 from ds101.introspection.source_location import cell_of
+from ds101.model.program import Program
 from ds101.model.stable_text import stable_repr
 from ds101.model.student_state import shown_attributes, shown_storage
 from ds101.output.capture import capturing, current_sink, diverted_to, forget_warnings
@@ -115,6 +118,20 @@ class Recording:
     def own_nodes(self) -> frozenset[str]:
         """The nodes that ran the user's code. In a lab, the other nodes belong to the harness."""
         return frozenset(step.event.node for step in self.steps if step.lines)
+
+    @property
+    def program(self) -> Program:
+        """The classes of the run's messages and nodes."""
+        return getattr(self.trace.whole, "program", Program())
+
+    @cached_property
+    def naming(self) -> Naming:
+        """The function that returns the text for an address. Unlike the trace, the steps have private attributes."""
+        changes = [
+            replace(step.event, kind="change", cause=step.event.id, body={**step.storage, **step.attributes})
+            for step in self.steps
+        ]
+        return naming_for(self.trace, [*self.trace, *changes])
 
 
 def record(run: Callable[[], Trace], deadline: float = inf) -> Recording:

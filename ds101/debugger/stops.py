@@ -8,9 +8,10 @@ from dataclasses import dataclass
 
 from ds101.debugger.recording import Recording, Step
 from ds101.draw import diagram
+from ds101.draw.addresses import Naming
 from ds101.draw.build_diagram import INVISIBLE_FAULTS, healed_links
 from ds101.draw.notes import format_cause, format_refusal, format_skew, format_world_event
-from ds101.event import Event, base_name
+from ds101.event import Event
 from ds101.text import truncate
 
 EFFECTS = ("send", "set", "cancel", "log", "print", "error")
@@ -47,7 +48,7 @@ def stops_of(recording: Recording) -> list[Stop]:
         if stops and _belongs_to(stops[-1], event):
             stops[-1].events.append(event)
         else:
-            stops.append(Stop([event], _title(event, links), steps.get(event.id)))
+            stops.append(Stop([event], _title(event, links, recording.naming), steps.get(event.id)))
     own_nodes = recording.own_nodes
     for stop in stops:
         if stop.step and stop.event.node in own_nodes:
@@ -70,8 +71,8 @@ def _belongs_to(stop: Stop, event: Event) -> bool:
     return event.kind in EFFECTS and event.cause == stop.event.id
 
 
-def _title(event: Event, links: Mapping[str, Event]) -> str:
-    node, sender, receiver = event.node, base_name(event.src), base_name(event.dst)
+def _title(event: Event, links: Mapping[str, Event], naming: Naming) -> str:
+    node, sender, receiver = event.node, naming(event.src), naming(event.dst)
     if not node:
         earlier = links.get(event.id)
         text = format_world_event(diagram.Step("", event, 0, earlier=earlier))

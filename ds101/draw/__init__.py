@@ -18,6 +18,7 @@ The stages that produce a space-time diagram:
 - build_diagram.py, diagram.py        group events into steps and message paths
 - selection.py, causal_slice.py, repeats.py, lane_limit.py   choose what to show of a long or wide trace
 - lane_order.py                       order the lanes, so that no message seems to cross a partition
+- addresses.py                        decide whether to name a client or each of its calls
 - changes.py, notes.py, spans.py      describe steps, and find intervals such as partitions
 - layout.py, timescale.py, arrows.py  compute positions
 - label_placement.py, label_candidates.py, collision.py   place labels so that they do not overlap

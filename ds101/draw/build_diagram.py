@@ -1,10 +1,13 @@
 """The conversion of a trace's events into steps and message paths."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from itertools import takewhile
 from operator import attrgetter
 
+from ds101.draw.addresses import naming_for
 from ds101.draw.diagram import OTHERS, DiagramModel, MessagePath, Step
+from ds101.draw.text_format import shown_fields
 from ds101.event import Event, Events, base_name
 from ds101.event_pairs import fault_intervals
 from ds101.gc_pause import gc_paused
@@ -32,7 +35,7 @@ def diagram_model(trace: Events, *, in_report: bool = False, refusals_arrive: bo
     hidden_nodes = set(map(base_name, addresses)) - {"", *trace.nodes}
     extra_lane = min(hidden_nodes) if len(hidden_nodes) == 1 else _unused_lane_name(trace.nodes)
     lane_of_hidden = dict.fromkeys(sorted(hidden_nodes), extra_lane)
-    builder = _Builder(trace.nodes, lane_of_hidden, addresses, healed_links(trace.events))
+    builder = _Builder(trace, lane_of_hidden, addresses)
     for event in trace.events:
         if event.kind in MESSAGES:
             builder.add_message(event, arrives=event.kind == "deliver" or (refusals_arrive and event.is_refusal))
@@ -96,14 +99,10 @@ def is_retry(event: Event, step: Step) -> bool:
 
 
 class _Builder:
-    def __init__(
-        self,
-        lanes: Sequence[str],
-        lane_of_hidden: dict[str, str],
-        addresses: Collection[str],
-        healed: Mapping[str, Event],
-    ) -> None:
-        self._lanes = {"", *lanes}
+    def __init__(self, trace: Events, lane_of_hidden: dict[str, str], addresses: Collection[str]) -> None:
+        self._trace = trace
+        self._naming = naming_for(trace)
+        self._lanes = {"", *trace.nodes}
         self._lane_of = lane_of_hidden
         self._name_at = {address: base_name(address) for address in addresses}
         self._lane_at = {address: lane_of_hidden.get(name, name) for address, name in self._name_at.items()}
@@ -114,7 +113,7 @@ class _Builder:
         self.clients = {name for address, name in self._name_at.items() if "." in address}
         self._step_of: dict[str | None, Step] = {}  # By the ID of any event in the step.
         self._latest: dict[str, Step] = {}  # By lane.
-        self._healed_links = healed
+        self._healed_links = healed_links(trace.events)
         self.paths_by_send: dict[str, list[MessagePath]] = {}  # By the ID of the send event.
 
     def add_message(self, event: Event, *, arrives: bool) -> None:
@@ -138,6 +137,8 @@ class _Builder:
         kind = event.kind
         if kind == "heal" and event.detail in INVISIBLE_FAULTS:
             return
+        if kind == "fire" and event.body:
+            event = replace(event, body=shown_fields(self._trace, event.type, event.body))
         lane = "" if kind in GLOBAL_KINDS else self._lane_of.get(event.node, event.node)
         if kind in CONSEQUENCES:
             self._add_consequence(event, lane)
@@ -217,6 +218,7 @@ class _Builder:
     def _new_path(self, event: Event) -> MessagePath:
         src = event.src
         dst = event.dst
+        sender, receiver = self._naming(src), self._naming(dst)
         return MessagePath(
-            self._lane_at[src], self._lane_at[dst], self._name_at[src], self._name_at[dst], event.type, event.body
+            self._lane_at[src], self._lane_at[dst], sender, receiver, event.type, event.body, self._trace
         )

@@ -1,4 +1,4 @@
-"""Short descriptions of changes to a node's attributes.
+"""Short descriptions of changes to a node's attributes and storage.
 
 >>> changed("term", "0", "1")
 'term 0 → 1'
@@ -8,19 +8,40 @@
 "answers['n2'] Reply(7) → Reply(8)"
 """
 
-import ast
+import re
+from collections.abc import Iterator
 from typing import Any
 
 from ds101.event import Event
-from ds101.text import plain, truncate
+from ds101.text import MISSING, STORED, plain, stored_name, truncate
 
 MAX_VALUE_LENGTH = 28  # Old and new values are truncated to this many characters.
-MAX_PARSED = 2_000  # Longer values are not parsed to find the item that changed.
+MAX_PARSED = 20_000  # Longer values are not parsed to find the item that changed.
+MAX_PATHS = 2  # The number of changed parts of one value that are named.
+ALSO_STORED = " (stored)"
+COMPOUND = re.compile(r"(?P<name>[\w.<>]*)(?P<bracket>[(\[{])(?P<parts>.*)[)\]}]")
+TOKEN = re.compile(r"""'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|[][(){}<>=]|, |: """)
+SKIPPED = re.compile(r"…(?:([\d,]+) items?)?")  # The trace has this in place of the unchanged part of a large value.
 
 
 def describe_changes(event: Event) -> list[str]:
-    """Return a description of each attribute in a `change` event."""
-    return [_format_change(plain(str(name)), values) for name, values in event.body.items()]
+    """Describe each attribute and storage key in a `change` event. A key that mirrors its attribute is only noted."""
+    changes = dict(event.body)
+    descriptions = []
+    for name, values in event.body.items():
+        if name in changes:
+            description = _format_change(plain(str(name)), values)
+            stored = changes.get(stored_name(name))
+            if stored and stored in (values, [MISSING, values[1]]):
+                del changes[stored_name(name)]
+                description += ALSO_STORED
+            descriptions.append(description)
+    return descriptions
+
+
+def is_write(description: str) -> bool:
+    """Return whether the description of a change involves the storage."""
+    return description.removeprefix("del ").startswith(STORED) or description.endswith(ALSO_STORED)
 
 
 def _format_change(name: str, values: Any) -> str:
@@ -35,17 +56,26 @@ def changed(name: str, old: str, new: str, length: int = MAX_VALUE_LENGTH) -> st
     For a collection that grew or shrank, show only the added or removed items, unless it is tiny. For a long value,
     show only the part that differs. Each value is truncated to `length` characters.
     """
+    if name.startswith(STORED) and MISSING in (old, new):
+        return f"del {name}" if new == MISSING else f"{name} → {truncate(plain(new), 2 * length)}"
     for smaller, larger, action in ((old, new, "added"), (new, old, "removed")):
         difference = _extra_items(smaller, larger)
         if difference and len(old) + len(new) > MAX_VALUE_LENGTH:
             return f"{name}: {action} {truncate(plain(difference), length)}"
     if max(len(old), len(new)) > length:
         before, after = _items(old), _items(new)
-        different = [accessor for accessor in before if before[accessor] != after.get(accessor)]
-        if before.keys() == after.keys() and len(different) == 1:
-            (accessor,) = different
-            return changed(f"{name}{plain(accessor)}", before[accessor], after[accessor], length)
+        different = [accessor for accessor in before | after if before.get(accessor) != after.get(accessor)]
         old, new = _from_difference(old, new, length)
+        has_same_parts = before.keys() == after.keys()
+        is_one_part = has_same_parts and len(different) == 1
+        # The items of a sequence whose length changed have moved, so their indexes would not help.
+        would_lose_key = old.startswith("…") and (has_same_parts or before.get("") == "{")
+        if different and "" not in different and (is_one_part or would_lose_key):
+            paths = [
+                changed(name + plain(accessor), before.get(accessor, MISSING), after.get(accessor, MISSING), length)
+                for accessor in different[:MAX_PATHS]
+            ]
+            return ", ".join([*paths, "…"] if len(different) > MAX_PATHS else paths)
     return f"{name} {truncate(plain(old), length)} → {truncate(plain(new), length)}"
 
 
@@ -60,22 +90,39 @@ def _extra_items(smaller: str, larger: str) -> str:
 
 
 def _items(text: str) -> dict[str, str]:
-    """Parse a repr into its parts, keyed by subscript or attribute. Return an empty dict if it can't be parsed."""
-    if len(text) > MAX_PARSED:
+    """Split the repr of a dict, a sequence or an object into its parts, keyed by subscript or attribute.
+
+    `ast` cannot do this, because the text of a part need not be Python, as in `<Status.DEAD: 1>`.
+    """
+    whole = COMPOUND.fullmatch(text) if len(text) <= MAX_PARSED else None
+    if whole is None:
         return {}
-    try:
-        value = ast.parse(text, mode="eval").body
-    except SyntaxError, ValueError, MemoryError, RecursionError:
-        return {}
-    parts: list[tuple[str, ast.expr]] = []
-    if isinstance(value, ast.Dict):
-        keys = [key and ast.get_source_segment(text, key) for key in value.keys]
-        parts = [(f"[{key}]", item) for key, item in zip(keys, value.values, strict=True)]
-    elif isinstance(value, ast.List | ast.Tuple):
-        parts = [(f"[{index}]", item) for index, item in enumerate(value.elts)]
-    elif isinstance(value, ast.Call) and not value.args:  # This is a message or another dataclass.
-        parts = [("", value.func), *((f".{field.arg}", field.value) for field in value.keywords)]
-    return {accessor: ast.get_source_segment(text, part) or "" for accessor, part in parts}
+    items = {"": whole["name"] + whole["bracket"]}  # Values of different types have no parts in common.
+    index = 0
+    for part in _split(whole["parts"], ", "):
+        if skipped := SKIPPED.fullmatch(part):
+            index += int((skipped[1] or "0").replace(",", ""))
+        elif whole["name"] or whole["bracket"] == "{":
+            key, *values = _split(part, "=" if whole["name"] else ": ")
+            if len(values) != 1:  # This is a set, or an object with a format of its own.
+                return {}
+            items[f".{key}" if whole["name"] else f"[{key}]"] = values[0]
+        else:
+            items[f"[{index}]"] = part.removesuffix(",")
+            index += 1
+    return items
+
+
+def _split(text: str, separator: str) -> Iterator[str]:
+    """Split a text at each separator that is outside all brackets and strings."""
+    depth = start = 0
+    for token in TOKEN.finditer(text):
+        depth += (token[0] in "([{<") - (token[0] in ")]}>")
+        if token[0] == separator and depth == 0:
+            yield text[start : token.start()]
+            start = token.end()
+    if text:
+        yield text[start:]
 
 
 def _from_difference(old: str, new: str, length: int) -> tuple[str, str]:

@@ -10,8 +10,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from ds101.draw.text_format import shorter_forms
-from ds101.event import Event
+from ds101.draw.text_format import shorter_forms, shown_fields
+from ds101.event import Event, Events
+from ds101.text import STORED
 
 OTHERS = "others"  # The name of the lane that represents all the nodes that a filter removed.
 LATE_FACTOR = 5.0  # A message counts as late if it takes this many times the median latency.
@@ -33,6 +34,10 @@ class Step:
     def at(self) -> float:
         return self.head.at
 
+    @property
+    def writes_storage(self) -> bool:
+        return any(name.startswith(STORED) for event in self.events if event.kind == "change" for name in event.body)
+
 
 @dataclass(slots=True, eq=False)
 class MessagePath:
@@ -40,10 +45,11 @@ class MessagePath:
 
     src: str  # `src` and `dst` are lanes.
     dst: str
-    sender: str  # `sender` and `receiver` differ from the lanes if several nodes share a lane.
+    sender: str  # `sender` and `receiver` differ from the lanes if several nodes share a lane, or name a call.
     receiver: str
     type: str
     body: Mapping[str, Any]
+    trace: Events
     copy: int = 0  # 0 for the original, 1 for the first duplicate, and so on.
     tail: Step | None = None
     head: Step | None = None
@@ -56,9 +62,14 @@ class MessagePath:
     _forms: Sequence[str] = ()
 
     @property
+    def fields(self) -> Mapping[str, Any]:
+        """The body for display. Only the messages that are shown pay for decoding."""
+        return shown_fields(self.trace, self.type, self.body)
+
+    @property
     def forms(self) -> Sequence[str]:
         """The possible labels for the message, longest first."""
-        self._forms = self._forms or shorter_forms(self.type, self.body)
+        self._forms = self._forms or shorter_forms(self.type, self.fields)
         return self._forms
 
     @property

@@ -124,7 +124,8 @@ def tooltip(message_path: MessagePath) -> str:
     """Return the full description of a message, which appears on hover."""
     if message_path.tooltip:
         return message_path.tooltip
-    lines = [f"{message_path.sender} → {message_path.receiver}  {call_text(message_path.type, message_path.body, 400)}"]
+    message = call_text(message_path.type, message_path.fields, 400)
+    lines = [f"{message_path.sender} → {message_path.receiver}  {message}"]
     if message_path.sent_at is not None:
         remark = (
             " (inferred from the delivery, because the send was not recorded)" if message_path.reconstructed else ""

@@ -85,7 +85,8 @@ def select(
 
 def is_quiet_start(step: Step) -> bool:
     """Return whether the step only starts a node and initializes its attributes, which is not worth a row."""
-    return step.head.kind == "start" and all(event.kind in ("set", "cancel", "change") for event in step.events[1:])
+    is_quiet = step.head.kind == "start" and all(event.kind in ("set", "cancel", "change") for event in step.events[1:])
+    return is_quiet and not step.writes_storage
 
 
 def _window(

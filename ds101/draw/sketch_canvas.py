@@ -107,7 +107,7 @@ def without_names(text: str) -> str:
 def message_lines(message: Moment, width: float, lines: int, terms: Collection[str]) -> list[str]:
     """Fit a message into some lines. The last fields to go are those that are False or that the headline mentions."""
     name = message.event.type
-    body = dict(message.event.body)
+    body = dict(message.fields)
     width -= _extra_width(name, bold=True)
     forms = [message.text]
     if sum(isinstance(value, int) for value in body.values()) <= 2:  # More numbers would be unreadable without names.

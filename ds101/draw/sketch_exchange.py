@@ -5,6 +5,7 @@ from collections.abc import Collection, Sequence
 from itertools import pairwise
 
 from ds101.draw import svg
+from ds101.draw.addresses import naming_for
 from ds101.draw.lane_order import cuts_in, ordered_lanes
 from ds101.draw.picture import Picture
 from ds101.draw.sketch_canvas import (
@@ -45,6 +46,7 @@ class ExchangeSketch:
         self.terms = terms  # The fields that a shortened label keeps.
         self.selection = selection
         self.trace = trace
+        self.naming = naming_for(trace)
         self.canvas = SketchCanvas()
         self.shown = [moment for row in selection.rows for moment in row]
         shows_time = trace.timed and self._has_wait()
@@ -121,7 +123,9 @@ class ExchangeSketch:
 
     def _messages(self, row: Row) -> str:
         first = row[0]
-        suffix = first.fate
+        ends_of_calls = (self.naming(end) for each in row for end in (each.event.src, each.event.dst))
+        addresses = ", ".join(end for end in ends_of_calls if "." in end)
+        suffix = f" ({addresses}){first.fate}" if addresses else first.fate
         if first.kind == "drop" and len(row) > 1:
             suffix += f" ({len(row)})"
         if any(

@@ -1,13 +1,15 @@
 """The things that a sketch can show of a run: messages, timers, faults, exceptions and clients' calls."""
 
 import re
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Any
 
 from ds101.draw.build_diagram import GLOBAL_KINDS, INVISIBLE_FAULTS, healed_links
 from ds101.draw.diagram import Step
 from ds101.draw.notes import describe_event, format_refusal, format_world_event
+from ds101.draw.text_format import shown_fields
 from ds101.event import OUTCOMES, Event, Events, base_name
 from ds101.text import call_text, duration, plain, truncate
 
@@ -36,6 +38,7 @@ class Moment:
         staleness: Why a delivered message is old, such as "sent before n2's restart".
         is_duplicate: Whether a delivered message is a further copy of one that has been delivered or dropped.
         earlier_call: The call that an old message answers.
+        fields: The event's body, in the form that is shown.
         early_send: The send of a message that is listed where it was sent, and not where it arrived.
     """
 
@@ -51,6 +54,7 @@ class Moment:
     staleness: str = ""
     is_duplicate: bool = False
     earlier_call: Moment | None = None
+    fields: Mapping[str, Any] = field(default_factory=dict)
     early_send: Event | None = None
 
     @property
@@ -112,7 +116,7 @@ class Moment:
         if self.kind == "invoke":
             progress = self.reply.text + self.reply.fate if self.reply else "pending"
             return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else progress}")
-        return plain(self.note) or call_text(self.event.type, self.event.body, MAX_VALUE_LENGTH)
+        return plain(self.note) or call_text(self.event.type, self.fields, MAX_VALUE_LENGTH)
 
     @property
     def tooltip(self) -> str:
@@ -164,6 +168,7 @@ def moments_of(trace: Events, named: Collection[str]) -> dict[str, Moment]:
             cause.outcome.note = event.detail  # Unlike the JSON form, this has tuples and nested classes.
             continue
         moment = moments[event.id] = Moment(event, position, departure, cause=cause)
+        moment.fields = shown_fields(trace, event.type, event.body)
         if event.kind == "deliver":
             received[event.node] = moment
         if cause and event.kind != "fire":

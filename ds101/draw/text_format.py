@@ -8,9 +8,16 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, Literal
 
+from ds101.event import Events
 from ds101.text import MAX_VALUE_LENGTH, plain, value_text
 
 SHORT_VALUE_LENGTH = 10  # The maximum length of a field's value on an abbreviated label.
+
+
+def shown_fields(trace: Events, name: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the fields of a message or timer with their Python types, if the trace knows its classes."""
+    program = getattr(trace.whole, "program", None)
+    return program.shown_fields(name, body) if program and body else body
 
 
 def shorter_forms(name: str, body: Mapping[str, Any]) -> list[str]:

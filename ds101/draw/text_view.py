@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from itertools import groupby
 
 from ds101.draw.build_diagram import diagram_model
-from ds101.draw.changes import describe_changes
+from ds101.draw.changes import describe_changes, is_write
 from ds101.draw.diagram import DiagramModel, MessagePath, Step
 from ds101.draw.notes import describe_event, format_cause, format_skew, format_world_event
 from ds101.draw.repeats import Fold
@@ -22,6 +22,8 @@ MAX_FORMATTED = 2_000  # With more items, the omitted lines are not counted, bec
 MAX_MESSAGE_LENGTH = 72
 MAX_DESCRIPTION_LENGTH = 120
 MAX_SIMILAR_LINES = 4  # In an abridged run, a step shows this many lines of output, or of unseen messages, in a row.
+MAX_WRITES = 12  # The number of lines for the storage writes of one step.
+MAX_SHARED_LINE = 100  # If an event and its changes are longer, its writes get their own lines, so that none is cut.
 RESTART_MARKER = "← forgotten"  # Marks the attribute values that a node lost when it restarted.
 OWN_LINE = ("crash", "restart", "pause", "resume", "skew", "log", "print", "error", "fail", "info")
 
@@ -154,9 +156,9 @@ def lines_of(items: Sequence[Item], model: DiagramModel, *, abridged: bool = Fal
 def _shortened(lines: Sequence[Line]) -> Iterator[Line]:
     """Omit the middle of each long series of output lines or messages in one step."""
     visible = (line for line in lines if not line.quiet)
-    for _, group in groupby(visible, lambda line: "log" if line.kind == "print" else line.kind):
+    for kind, group in groupby(visible, lambda line: "log" if line.kind == "print" else line.kind):
         series = list(group)
-        if len(series) > MAX_SIMILAR_LINES:
+        if len(series) > MAX_SIMILAR_LINES and kind != "change":  # A property may have read any of the writes.
             middle = slice(MAX_SIMILAR_LINES - 2, -1)
             series[middle] = [Line("", f"… {counted(len(series[middle]), 'more line')} in this event …")]
         yield from series
@@ -172,21 +174,30 @@ def _fold_line(fold: Fold, lines: int) -> Line:
 
 
 def _with_changes(lines: Sequence[Line], step: Step, model: DiagramModel) -> Iterator[Line]:
-    """Attach the attribute changes of a step to its first line, which describes what triggered the handler."""
+    """Attach the changes of a step to its first line, which describes what triggered the handler."""
     changes = [change for event in step.events if event.kind == "change" for change in describe_changes(event)]
+    is_long = len("   ".join([*(line.description for line in lines[:1]), *changes])) > MAX_SHARED_LINE
+    writes = []
+    if is_long or step.head.kind == "restart":  # A restart's line says that its values are forgotten.
+        writes = [Line(plain(step.lane), change, step.at, kind="change") for change in changes if is_write(change)]
+        changes = [change for change in changes if not is_write(change)]
+    if len(writes) > MAX_WRITES:
+        middle = slice(MAX_WRITES - 2, -1)
+        writes[middle] = [Line("", f"… {counted(len(writes[middle]), 'more write')} in this event …")]
     if changes and lines and lines[0].who != plain(step.lane):
         changes[0] = f"{plain(step.lane)}: {changes[0]}"
     # After an interrupted handler, a change may be a value that the handler stored and the restart recovered.
     forgets = bool(changes) and step.head.kind == "restart" and step.head.id not in model.restarts_after_interruption
-    for index, line in enumerate(lines):
-        yield replace(line, changes=tuple(changes), step=step.head.id, is_forgotten=forgets) if index == 0 else line
+    yield from (replace(line, changes=tuple(changes), step=step.head.id, is_forgotten=forgets) for line in lines[:1])
+    yield from writes
+    yield from lines[1:]
 
 
 def _step_lines(step: Step, shown: set[int], model: DiagramModel) -> Iterator[Line]:
     head, lane = step.head, plain(step.lane)
     for message_path in step.arrivals:
         yield _arrival(message_path, step.at, model.late, model.timed)
-    if head.kind == "start" and model.in_report:
+    if head.kind == "start" and (model.in_report or step.writes_storage):
         yield Line(lane, describe_event(head, step), head.at, kind=head.kind)
     if not lane:
         yield Line("", f"{'✗ ' if head.kind == 'partition' else ''}{format_world_event(step)}", head.at, kind=head.kind)
@@ -259,7 +270,7 @@ def _describe_local_event(event: Event, step: Step) -> str:
 
 
 def _message(message_path: MessagePath) -> str:
-    return truncate(call_text(message_path.type, message_path.body), MAX_MESSAGE_LENGTH)
+    return truncate(call_text(message_path.type, message_path.fields), MAX_MESSAGE_LENGTH)
 
 
 def _route(message_path: MessagePath) -> str:

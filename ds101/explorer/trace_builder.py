@@ -15,13 +15,14 @@ from ds101.explorer.spaces.space import Fields, Space
 from ds101.explorer.spaces.steps import Step
 from ds101.explorer.spaces.transitions import Run
 from ds101.model.known_names import KnownNames
+from ds101.model.program import Program
 from ds101.model.stable_text import stable_repr
-from ds101.text import counted, join_names
+from ds101.text import MISSING, counted, join_names
 from ds101.trace import Event, Trace, base_name
 from ds101.world.effects import Effect, Logged, OutgoingMessage, Printed, Saved, TimerKey, TimerRequest
+from ds101.world.state_changes import Changes, StorageWatcher, format_changes
 from ds101.world.step_observer import announcing_crash
 
-MISSING = "–"  # Shown as the value of an attribute that does not exist.
 LOOP_NOTE = "what follows can repeat forever"
 STEP = 0.001  # Seconds of trace time per step. The model checker has no clock, so the value is arbitrary.
 
@@ -35,7 +36,10 @@ def trace_of(space: Space, run: Sequence[PathStep]) -> Trace:
     callers = {event.node for event in builder.events if event.kind == "invoke"}
     lanes = [name for name in space.names if name in space.nodes or name in callers]
     known = KnownNames(space.nodes, space.names[len(space.nodes) :], tuple(space.types))
-    return Trace(builder.events, lanes, timed=False, known=known)
+    trace = Trace(builder.events, lanes, timed=False, known=known)
+    classes = {name: table.node_class for name, table in zip(space.nodes, space.tables, strict=True)}
+    trace.program = Program(space.types, classes)
+    return trace
 
 
 def describe_loop(trace: Trace) -> str:
@@ -65,6 +69,7 @@ class _TraceBuilder:
         self.set_by: dict[tuple[int, TimerKey], Event] = {}
         self.invoked: dict[int, Event] = {}  # Each client's pending invocation, by position.
         self.seen: dict[int, dict[str, str]] = defaultdict(dict)  # Each node's latest attributes, as reprs.
+        self.storage: dict[int, StorageWatcher] = defaultdict(lambda: StorageWatcher({}))
         self.calls = 0
 
     def add(self, before: int, step: Step, after: int) -> None:
@@ -128,6 +133,11 @@ class _TraceBuilder:
             if self._effect(step.position, trigger, effect, fields):
                 count += 1
                 last_effect = f", after {_describe_effect(effect)}"
+        survives = not run.crash and step.point is None
+        changes = self._attribute_changes(step.position, run.attributes) if survives else {}
+        changes |= self.storage[step.position].take_changes()
+        if changes:
+            self.add_event("change", name, trigger, body=changes, detail=format_changes(changes))
         if crash := run.crash:
             self.add_event("error", name, trigger, detail=f"{crash.exception}: {crash.message}")
             self._add_crash(step.position, f"an exception: {crash.exception}", trigger)
@@ -135,30 +145,27 @@ class _TraceBuilder:
             # A lab's card marks the write, so its steps do not need to name it.
             place = last_effect if self.space.features.mode.addresses_author else ""
             self._add_crash(step.position, f"SIGKILL during {event_name}{place}", trigger)
-        else:
-            self._add_changes(step.position, trigger, run.attributes)
 
-    def _add_changes(self, position: int, trigger: Event, attributes: CanonicalValue) -> None:
-        """Record the attributes that a handler changed, including any that a restart lost."""
+    def _attribute_changes(self, position: int, attributes: CanonicalValue) -> Changes:
+        """Return the attributes that a handler changed, including any that a restart lost."""
         values = self.space.codec.decode(attributes)
         before = self.seen[position]
         after = {name: stable_repr(value) for name, value in values.items() if not name.startswith("_")}
         self.seen[position] = after
-        changed = {
+        return {
             name: [before.get(name, MISSING), after.get(name, MISSING)]
             for name in sorted({**before, **after})
             if before.get(name) != after.get(name)
         }
-        if changed:
-            summary = ", ".join(f"{name} {old} → {new}" for name, (old, new) in changed.items())
-            self.add_event("change", self.space.names[position], trigger, body=changed, detail=summary)
 
     def _effect(self, position: int, trigger: Event, effect: Effect, fields: Fields) -> bool:
         """Record one effect of a handler, and return whether it counts toward a crash point."""
         name = self.space.names[position]
         if isinstance(effect, OutgoingMessage):
             return self._send(Envelope(name, effect.to, effect.type, effect.body), name, trigger, fields)
-        if isinstance(effect, Logged | Printed):
+        if isinstance(effect, Saved):
+            self.storage[position].written[effect.key] = effect.data
+        elif isinstance(effect, Logged | Printed):
             self.add_event("log" if isinstance(effect, Logged) else "print", name, trigger, detail=effect.text)
         elif isinstance(effect, TimerRequest) and effect.low is not None:
             self.set_by[position, effect.key] = self.add_event("set", name, trigger, **_timer(effect.key))

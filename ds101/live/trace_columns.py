@@ -22,7 +22,7 @@ from ds101.event_pairs import fault_intervals
 from ds101.live.replicated_logs import ReplicatedLogs
 from ds101.live.roles import role_of
 from ds101.live.timeouts import Timeouts
-from ds101.text import plain, truncate
+from ds101.text import STORED, plain, truncate
 
 MAX_EVENTS = 20_000
 PREFERRED_FIELDS = (
@@ -183,7 +183,7 @@ def default_fields(events: Sequence[Event]) -> tuple[str, ...]:
     values: set[tuple[str, str, str]] = set()
     for event in events:
         if event.kind == "change":
-            change_counts.update(event.body.keys())
+            change_counts.update(name for name in event.body if not name.startswith(STORED))
             values.update((event.node, name, _latest(value)) for name, value in event.body.items())
     long = {name for _, name, value in values if len(value) > SHORT_VALUE_LENGTH}
     roles = {name for node, name, value in values if role_of(node, name, value)}

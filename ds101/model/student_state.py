@@ -14,6 +14,7 @@ from ds101.introspection.bytecode import names_used_by, nested_code, stored_attr
 from ds101.introspection.user_code import is_user_code
 from ds101.model.node import Node, attributes_of, handler_for
 from ds101.model.stable_text import members_of
+from ds101.text import stored_name
 
 LAB_PACKAGE = "ds101.labs."
 SHOWN_AS = "__ds101_shown_as__"
@@ -59,9 +60,14 @@ def shown_attributes(node: Node) -> dict[str, Any]:
 
 
 def shown_part(cls: type[Node], attributes: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the entries for the attributes of a node class that a student sees, under the names that they know."""
+    """Return the entries for the attributes of a node class that a student sees, under the names that they know.
+
+    As in a `change` event, the entries may include storage keys under their `stored_name`.
+    """
     owners = ownership_of(cls)
-    return _without(attributes, attributes if owners.is_harness else owners.hidden_attributes, owners.shown_as)
+    hidden = owners.hidden_attributes.union(map(stored_name, owners.hidden_keys))
+    shown_as = {stored_name(key): stored_name(shown) for key, shown in owners.shown_as.items()}
+    return _without(attributes, attributes if owners.is_harness else hidden, {**owners.shown_as, **shown_as})
 
 
 def shown_storage(node: Node) -> dict[str, Any]:

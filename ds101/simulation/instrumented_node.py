@@ -2,7 +2,7 @@
 
 - The crash probe (`crash_probe.py`) is asked after each write or send whether the node should crash there.
 - The debugger's observer (`ds101.world.step_observer`) runs each handler itself, in order to trace its lines.
-- `Simulation(watch=...)` records the attributes that each handler changed.
+- `Simulation(watch=...)` records the attributes and storage keys that each handler changed.
 
 They live in a subclass, so that a simulation without them pays nothing and `SimulatedNode` can be read without them.
 """
@@ -18,7 +18,7 @@ from ds101.simulation.crash_probe import CrashSite, crash_probe
 from ds101.simulation.node_network import NodeNetwork
 from ds101.simulation.simulated_node import SimulatedNode
 from ds101.world.effects import OutgoingMessage
-from ds101.world.state_changes import Names, Watcher, format_changes
+from ds101.world.state_changes import Changes, Names, StorageWatcher, Watcher, format_changes
 from ds101.world.step_observer import run_observed, step_observer
 
 NodeFactory = Callable[[str, type[Node], NodeNetwork, str], SimulatedNode]
@@ -34,13 +34,14 @@ def node_factory(watched: Names) -> NodeFactory:
 
 
 class InstrumentedNode(SimulatedNode):
-    """A `SimulatedNode` that reports to the crash probe and the debugger, and records changes to attributes."""
+    """A `SimulatedNode` that reports to the crash probe and the debugger, and records changes to its state."""
 
     def __init__(self, name: str, node_class: type[Node], network: NodeNetwork, seed: str, watched: Names) -> None:
         super().__init__(name, node_class, network, seed)
         self._observer = step_observer.get()
         self._watched = watched
         self._watcher = Watcher()
+        self._storage_watcher = StorageWatcher(self.disk)
         self._probe = crash_probe.get()
         self._event = ""  # The event that the running handler is for, as a crash site names it.
         self._last_effect = ""  # That handler's latest write or send. This is empty until its first one.
@@ -63,13 +64,23 @@ class InstrumentedNode(SimulatedNode):
             self.crash_at(f"after {event}")
             survived = False
         if self._watched != () and self.alive:
-            self._record_changes()
+            self._record_changes(self._watcher.changes(attributes_of(self.node), self._watched))
         return survived
 
     def write(self, key: str, data: bytes | None) -> None:
         if self._probe is not None:
             self._begin_effect(f"storing {key!r}")
         super().write(key, data)
+        if self._watched is None:
+            self._storage_watcher.written[key] = data
+
+    def crash_at(self, point: str) -> None:
+        self._record_changes({})  # The handler's writes survive, unlike its changes to attributes.
+        super().crash_at(point)
+
+    def crash_from_exception(self, error: BaseException) -> None:
+        self._record_changes({})
+        super().crash_from_exception(error)
 
     def transmit(self, message: OutgoingMessage) -> None:
         if self._probe is not None:
@@ -87,7 +98,7 @@ class InstrumentedNode(SimulatedNode):
         assert self._probe is not None  # Without a probe, `_last_effect` stays empty.
         return self._probe(self.id, _crash_site(self._event, self._last_effect, effect))
 
-    def _record_changes(self) -> None:
-        changes = self._watcher.changes(attributes_of(self.node), self._watched)
+    def _record_changes(self, attributes: Changes) -> None:
+        changes = attributes | self._storage_watcher.take_changes()
         if changes:
             self.add_to_trace("change", self.cause, body=msgspec.json.encode(changes), detail=format_changes(changes))

@@ -1,4 +1,4 @@
-"""Recording how handlers change their node's attributes, for the trace of a run with `watch` enabled.
+"""Recording how handlers change their node's attributes and storage, for the trace of a run with `watch` enabled.
 
 >>> from types import SimpleNamespace
 >>> node, watcher = SimpleNamespace(role="follower", _hidden=1), Watcher()
@@ -12,15 +12,17 @@
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
+import cloudpickle
+
 from ds101.errors import Mistake
 from ds101.model.attribute_names import AttributeNames
 from ds101.model.known_names import attribute_list
 from ds101.model.node import Node
 from ds101.model.stable_text import stable_repr
+from ds101.text import MISSING, stored_name
 from ds101.world.large_values import MAX_PARTS, BeforeAndAfter, Snapshot, abbreviated, is_large
 
-MISSING = "–"  # The text for an attribute that does not exist.
-Names = tuple[str, ...] | None  # The watched attributes. None means all that do not begin with an underscore.
+Names = tuple[str, ...] | None  # The watched attributes. None means all public ones, and the storage.
 Changes = dict[str, list[str]]  # The old and new text of each changed attribute.
 
 
@@ -94,6 +96,38 @@ class Watcher:
             return _text(seen), (text if len(text) <= 2 * len(_text(seen)) else abbreviated(text))
         self._seen[name] = text
         return _text(seen), text
+
+
+class StorageWatcher(Watcher):
+    """A record of one node's storage, which looks only at the keys that were written.
+
+    Args:
+        saved: The data that was stored before the watching began.
+    """
+
+    def __init__(self, saved: Mapping[str, bytes]) -> None:
+        super().__init__()
+        self.written: dict[str, bytes | None] = dict(saved)  # The runtime adds each write. None is a deletion.
+        self.take_changes()
+
+    def take_changes(self) -> Changes:
+        """Return the old and new text of each key that the writes since the last call have changed."""
+        changes = {}
+        for key, data in self.written.items():
+            name = stored_name(key)
+            if data is None and name in self._seen:
+                changes[name] = [_text(self._seen.pop(name)), MISSING]
+            elif data is not None and (change := self._show(name, _loaded(data))):
+                changes[name] = list(change)
+        self.written.clear()
+        return changes
+
+
+def _loaded(data: bytes) -> Any:
+    try:
+        return cloudpickle.loads(data)
+    except Exception:  # Loading runs the user's code too.
+        return "<a value that cannot be loaded>"
 
 
 def _text(seen: str | Snapshot | None) -> str:

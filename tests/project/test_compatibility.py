@@ -10,7 +10,7 @@ import shutil
 import sqlite3
 from collections.abc import Iterable
 from contextlib import closing
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from itertools import permutations
 from pathlib import Path
 
@@ -30,6 +30,7 @@ from ds101.labs import judge
 from ds101.labs.checks_version import SAVED_RUN_VERSIONS, VERSIONS
 from ds101.labs.specification import Effort, find_lab
 from ds101.student_copy.progress import progress
+from ds101.text import STORED
 from tests.project.compatibility import record
 from tests.project.compatibility.archives import archived_files, record_of, records, unpack
 from tests.project.compatibility.record import (
@@ -73,6 +74,17 @@ def corrected(step: str) -> str:
         step = step.replace(former, label)
     step = GROWTH.sub(" …", step)
     return CORRECTED_STEPS.get(step, step)
+
+
+def without_storage(trace: Trace) -> Trace:
+    """Return a trace as releases up to 2.1.0 recorded it, without the changes to storage."""
+    events = []
+    for event in trace:
+        if event.kind != "change":
+            events.append(event)
+        elif attributes := {name: values for name, values in event.body.items() if not name.startswith(STORED)}:
+            events.append(replace(event, body=attributes))
+    return trace.with_events(events)
 
 
 def events_in(steps: Iterable[str]) -> list[str]:
@@ -199,13 +211,13 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
     recorded = [corrected(step) for step in saved.get("steps", ())]
     if "run" in saved:
-        assert digest_of_run(finding.trace) == saved["run"]
+        assert saved["run"] in (digest_of_run(finding.trace), digest_of_run(without_storage(finding.trace)))
     elif finding.trace is None:
         assert list(finding.steps) == recorded
     else:
         # Releases abridge a run in different ways, so the recorded rows are looked up, in order, in the complete list.
         everything = dict.fromkeys((event.id for event in finding.trace), "")
-        rows = iter(events_in(steps_of(finding.trace, pinned=everything)))
+        rows = iter(events_in(steps_of(without_storage(finding.trace), pinned=everything)))
         for event in events_in(recorded):
             forms = {event, HARNESS_CHANGES.sub("", event)}
             assert any(is_same_row(form, row) for row in rows for form in forms), event

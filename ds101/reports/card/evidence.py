@@ -13,7 +13,6 @@ from ds101.debugger import Debugger, Lead, Recording, Step
 from ds101.debugger.line_tracer import Line
 from ds101.debugger.source_lines import function_at, is_skipped, names_in, text_at
 from ds101.draw.sketch import sketch
-from ds101.event import base_name
 from ds101.introspection.source_location import cell_of
 from ds101.labs.ladders.climb import Climb
 from ds101.labs.ladders.repetition import record_next_step
@@ -80,7 +79,9 @@ def graded_evidence(
             added = Lead(ascii_uppercase[len(others)], focus.step, _reason(focus.place))
             shown = next((lead for lead in debugger.leads if lead.step is focus.step), added)
             debugger = Debugger(debugger.recording, [shown, *others], headline=debugger.headline)
-        headings = tuple(f"{lead.label}. Event {lead.step.number}: {_event_of(lead.step)}" for lead in others)
+        headings = tuple(
+            f"{lead.label}. Event {lead.step.number}: {_event_of(debugger.recording, lead.step)}" for lead in others
+        )
         return replace(_recorded(result, debugger, focus, parts or {}, is_liveness), other_leads=headings)
     except Exception as error:  # The verdict must stand.
         return _after_error(result, error)
@@ -233,7 +234,7 @@ def _excerpt(recording: Recording, focus: Focus, lines: Sequence[Line], kind: Ma
         SENDER if marked and focus.wrong else YOUR_CODE,
         cell_of(lines[0].file),
         tuple(listing(lines, facts, marked, _lines_that_ran(recording, focus, lines))),
-        _event_of(focus.step),
+        _event_of(recording, focus.step),
         " ".join(place.remark for place in focus.places if place.remark),
         guess=focus.guess,
         marks=_marks(recording, focus, lines, kind),
@@ -282,6 +283,7 @@ def _pictured(
     if trace is not None:
         run = Trace(trace.events, trace.nodes, trace.cut, timed=trace.timed)  # `trace.whole` may have internal names.
         run.has_lane_order = trace.has_lane_order
+        run.program = getattr(trace.whole, "program", None)
         circled, wrong = (focus.step.event.id, focus.wrong) if focus else ("", "")
         about = [event.id for event in events_about(run, result.about, result.evidence)]
         if drawn := sketch(
@@ -308,8 +310,8 @@ def _with_output(evidence: Evidence, printed: Sequence[tuple[str, str]] | None) 
     return replace(evidence, printed=shown, unprinted=len(printed) - len(shown))
 
 
-def _event_of(step: Step) -> str:
+def _event_of(recording: Recording, step: Step) -> str:
     event = step.event
-    source = base_name(event.src)
+    source = recording.naming(event.src)
     actions = {"deliver": f"received `{event.type}` from {source}", "fire": f"handled the timer `{event.type}`"}
     return f"{event.node} {actions.get(event.kind, f'{event.kind}ed')}"

@@ -4,13 +4,12 @@ from collections.abc import Iterator, Sequence
 
 from ds101.debugger import Recording, Step
 from ds101.reports.card.focus import Focus
-from ds101.text import duration, plain, truncate
+from ds101.text import STORED, duration, plain, stored_name, truncate
 
 MAX_VALUE = 2_000  # In characters. The debugger has the rest.
 LONG_VALUE = 120  # characters
 SHORT_VALUE = 40  # characters
 SMALL_STATE = 7  # A node with at most this many attributes has all of them shown.
-STORED = "storage["
 SAME = "the same as"
 
 
@@ -31,7 +30,7 @@ def _variables(recording: Recording, focus: Focus, names: Sequence[str]) -> Iter
     attributes = [name for name in values if name not in stored]
     has_restarted = any(place.step.event.kind == "restart" for place in focus.places)
     uses_storage = "storage" in names or has_restarted
-    shown = [*names, *focus.step.attributes]
+    shown = [*names, *focus.step.attributes, *map(stored_name, focus.step.storage)]
     if uses_storage:
         shown += stored
     if len(attributes) <= SMALL_STATE:  # The bug may be that the code forgets one of them.
@@ -52,7 +51,7 @@ def _values_at(recording: Recording, step: Step) -> dict[str, list[str | None]]:
     values: dict[str, list[str | None]] = {}
     for earlier in recording.steps:
         if earlier.event.node == step.event.node and earlier.number <= step.number:
-            stored = {f"{STORED}{key!r}]": change for key, change in earlier.storage.items()}
+            stored = {stored_name(key): change for key, change in earlier.storage.items()}
             for name, (old, new) in {**earlier.attributes, **stored}.items():
                 values[name] = [old, new] if earlier is step else [new]
     return values
