@@ -11,18 +11,23 @@ from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import tee
+from operator import attrgetter
 from types import UnionType
 from typing import Any, Literal
 
 from ds101.errors import Mistake
+from ds101.introspection.message_carrier import MessageCarrier, is_message_or_class
 from ds101.units import Seconds
 
 Outcome = Literal["open", "ok", "fail", "info"]
+_compared = attrgetter("client", "node", "request", "began", "ended", "outcome", "reply")
 
 
-@dataclass
-class Operation:
+@dataclass(eq=False)
+class Operation(MessageCarrier):
     """One request by one client, together with its outcome.
+
+    It also behaves like its request and its reply in `isinstance`, `match`, `==` and field access.
 
     Attributes:
         client: The name of the client.
@@ -48,6 +53,14 @@ class Operation:
     timed: bool = field(default=True, kw_only=True, compare=False)
     invocation: tuple[Seconds, int] | None = field(default=None, kw_only=True, compare=False)
     completion: tuple[Seconds, int] | None = field(default=None, kw_only=True, compare=False)
+
+    def _messages(self) -> tuple[Any, ...]:
+        return self.request, self.reply
+
+    def __eq__(self, other: Any) -> bool:
+        if is_message_or_class(other):
+            return self._carries(other)
+        return _compared(self) == _compared(other) if isinstance(other, Operation) else NotImplemented
 
     def __repr__(self) -> str:
         end = "..." if self.ended is None else f"{self.ended:.4f}"

@@ -26,9 +26,12 @@ import msgspec
 from ds101.atomic_write import save_file
 from ds101.errors import Mistake
 from ds101.event import KINDS, OUTCOMES, Event, base_name, by_number, in_causal_order, listed, number_steps, own_lane
+from ds101.introspection.message_carrier import is_called_by_user
+from ds101.model.adapted_events import AdaptedEvent, adapted, plain
 from ds101.model.arguments import check_options, check_seconds
-from ds101.model.known_names import PARTICIPANT, KnownNames, attribute_list, type_name, unknown_name
+from ds101.model.known_names import PARTICIPANT, KnownNames, attribute_list, type_names, unknown_name
 from ds101.model.mode import current_mode
+from ds101.model.program import Program
 from ds101.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -56,6 +59,7 @@ class Trace(Sequence[Event]):
     _shared: tuple[list[Event], range] | None = None
     _whole: Trace | None = None
     has_lane_order = False  # Whether `with_events` has fixed the order of the lanes. It is not part of the digest.
+    program = Program()  # The classes behind the names. A runtime sets it, and saving or pickling does not keep it.
 
     def __init__(
         self,
@@ -66,7 +70,9 @@ class Trace(Sequence[Event]):
         timed: bool = True,
         known: KnownNames | None = None,
     ) -> None:
-        self.events = tuple(in_causal_order(events))
+        self._events = tuple(in_causal_order(events))
+        if AdaptedEvent in map(type, self._events):
+            self._events = tuple(map(plain, self._events))
         lanes = nodes
         if lanes is None:
             lanes = sorted({event.node for event in self.events if event.node}, key=by_number)
@@ -75,11 +81,26 @@ class Trace(Sequence[Event]):
         self.timed = timed
         self.known = known or KnownNames(complete=nodes is not None)
 
-    @cached_property
+    @property
     def events(self) -> tuple[Event, ...]:
         """The events, in order."""
+        return self._adapted_events if is_called_by_user() else self._events
+
+    @cached_property
+    def _events(self) -> tuple[Event, ...]:
         shared, positions = self._shared or ([], range(0))
         return tuple(shared[: positions.stop])
+
+    @cached_property
+    def _adapted_events(self) -> tuple[Event, ...]:
+        if not current_mode().adapts_queries:
+            return self._events
+        clients = {*self.known.clients, *(base_name(event.src) for event in self._events if "." in event.src)}
+        return tuple(adapted(event, clients, self.whole.program.types) for event in self._events)
+
+    def _discard_adapted_events(self) -> None:
+        """Discard the copies of the events that the user's code has received, and may have changed."""
+        vars(self).pop("_adapted_events", None)
 
     @property
     def whole(self) -> Trace:
@@ -95,25 +116,33 @@ class Trace(Sequence[Event]):
         return number_steps(self) if self._whole is None else self._whole.step_numbers
 
     def __len__(self) -> int:
-        return len(self.events if self._shared is None else self._shared[1])
+        return len(self._events if self._shared is None else self._shared[1])
 
     def __getitem__(self, index: Any) -> Any:
+        if is_called_by_user():
+            return self._adapted_events[index]
         if self._shared is None:
-            return self.events[index]
+            return self._events[index]
         shared, positions = self._shared
         if isinstance(index, slice):
             return tuple(shared[position] for position in positions[index])
         return shared[positions[index]]
 
     def __getstate__(self) -> dict[str, Any]:
-        state = {**vars(self), "events": self.events, "_shared": None, "_whole": None}
+        state = {**vars(self), "events": self._events, "_shared": None, "_whole": None}
+        state.pop("_events", None)
+        state.pop("_adapted_events", None)
         if self._whole is not None:  # The whole run may be large, so a part of it takes along only its numbers.
             numbers = self.step_numbers
             state["step_numbers"] = {event.id: numbers[event.id] for event in self if event.id in numbers}
         return state
 
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        self._events = vars(self).pop("events")
+
     def __iter__(self) -> Iterator[Event]:
-        return iter(self.events)
+        return iter(self._adapted_events if is_called_by_user() else self._events)
 
     def __repr__(self) -> str:
         discarded = f", {self.cut} older events discarded" if self.cut else ""
@@ -133,6 +162,7 @@ class Trace(Sequence[Event]):
         Args:
             nodes: Keep the events that involve these nodes or clients, as well as global events such as partitions.
             types: Keep the events of these message or timer types, as well as untyped events such as crashes.
+                A class includes its subclasses, whereas a string names one type.
             kinds: Keep the events of these kinds, such as "send" or "deliver".
             after: Keep the events at or after this time, in seconds since the run began. For a message that was sent
                 earlier, only the delivery is kept.
@@ -142,18 +172,14 @@ class Trace(Sequence[Event]):
             A new trace.
 
         Raises:
-            Mistake: If a node, client, type or kind does not exist. A valid name without events is accepted,
-                except for a base class of which only subclasses occur.
+            Mistake: If a node, client, type or kind does not exist. A valid name without events is accepted.
         """
         known = self._all_names
         nodes, kinds = _as_list(nodes), _as_list(kinds)
         types, valid_types = _as_list(types), known.types
         if not known.complete and not known.nodes:  # Loose events say nothing about the types of their protocol.
             valid_types += tuple(kind for kind in types or () if isinstance(kind, str))
-        names = None if types is None else {type_name(kind, valid_types) for kind in types}
-        if not self.cut and current_mode().checks_names:
-            for kind in types or ():
-                known.check_exact_type(kind)
+        names = None if types is None else {name for kind in types for name in self._type_names(kind, valid_types)}
         _check_window(after, before)
         for node in nodes or ():
             known.check(PARTICIPANT, node)
@@ -174,6 +200,11 @@ class Trace(Sequence[Event]):
         kept = [event for event in self.events if all(test(event) for test in tests)]
         lanes = self.nodes if nodes is None else [node for node in self.nodes if node in nodes]
         return self.with_events(kept, lanes, in_order=False)
+
+    def _type_names(self, kind: Any, valid: Collection[str], *, timers: bool = True) -> frozenset[str]:
+        """Return the names that a type matches, without an unrelated type of this run that has a subclass's name."""
+        names = type_names(kind, valid, timers=timers)
+        return names & type_names(kind, self.whole.program.types) if len(names) > 1 else names
 
     def with_events(
         self, events: Iterable[Event], nodes: Sequence[str] | None = None, *, in_order: bool = True
@@ -199,13 +230,12 @@ class Trace(Sequence[Event]):
         """The names in `known` together with those in the events. Filtered traces inherit them."""
         addresses = {address for event in self.events for address in (event.node, event.src, event.dst)}
         others = {"", *self.nodes, *map(base_name, addresses)} - {*self.known.nodes}
-        occurred = {*self.known.occurred, *(event.type for event in self.events)} - {""}
+        occurred = {event.type for event in self.events} - {""}
         changed = {name for event in self.events if event.kind == "change" for name in event.body}
         return replace(
             self.known,
             clients=tuple(sorted(others.union(self.known.clients))),
             types=tuple(sorted(occurred.union(self.known.types))),
-            occurred=tuple(sorted(occurred)),
             attributes=tuple(sorted(changed.union(self.known.attributes))),
         )
 
@@ -415,7 +445,7 @@ def trace_so_far(events: list[Event], nodes: Sequence[str], cut: int) -> Trace:
     The list must be in causal order, and the caller may change it afterward only by appending to it.
     """
     trace = Trace((), nodes, cut)
-    del trace.events
+    del trace._events
     trace._shared = events, range(len(events))
     return trace
 

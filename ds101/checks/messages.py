@@ -10,13 +10,11 @@
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
 from typing import Literal, get_args
 
 from ds101.checks.budget import check_bound
 from ds101.checks.result import CheckResult, broken, check, holds, inconclusive, nothing_checked
 from ds101.errors import Mistake
-from ds101.model.known_names import type_name
 from ds101.model.messages import Timer, with_subclasses
 from ds101.text import counted, distinguish, plural
 from ds101.trace import Event, Trace
@@ -44,7 +42,7 @@ def within_budget(
         per: The scope of the limit. "run" counts all messages, and "node" counts each sender's. "operation" counts
             those that each invocation caused, directly or indirectly. "operation on average" divides the number of all
             messages by the number of operations.
-        types: The message types to count. By default, all types count.
+        types: The message types to count, with their subclasses. By default, all types count.
         clients: Whether messages to and from clients count.
 
     Returns:
@@ -98,9 +96,7 @@ def _type_names(types: Collection[str | type], trace: Trace) -> set[str]:
     timers = {timer.__name__ for timer in with_subclasses(Timer)}
     sent = {event.type for event in trace if event.kind == "send"}
     known = sent | (set(trace.known.types) - timers)
-    for kind in kinds:
-        replace(trace.known, occurred=tuple(sent)).check_exact_type(kind)
-    return {type_name(kind, known, timers=False) for kind in kinds}
+    return {name for kind in kinds for name in trace._type_names(kind, known, timers=False)}
 
 
 def _counts(trace: Trace, sent: Sequence[Event], per: Per) -> Mapping[str, float] | None:

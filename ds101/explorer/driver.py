@@ -389,7 +389,7 @@ class SearchDriver:
             self._probe_copies()
         # A name that matches nothing within a bound may match something beyond it.
         if violation is None and exhausted and (features.saturates or not features.max_copies):
-            self.reader.audit.finish()
+            self.reader.check_names()
         evidence = evidence_of(self.space, exhausted)
         if violation is not None or (missed and not reason):
             verdict = Verdict.BROKEN

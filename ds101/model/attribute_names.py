@@ -5,11 +5,12 @@ Invariants read attributes with `.get`, because a node that is down has none. Th
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from types import CodeType
+from types import CodeType, MappingProxyType
 from typing import Any
 
 from ds101.introspection.bytecode import nested_code, stored_attributes
 from ds101.introspection.code_transfer import NOT_WALKED, code_in, walk
+from ds101.model.addresses import Address, searched_by_equality
 from ds101.model.known_names import ATTRIBUTE, defer_name, unknown_name
 from ds101.model.mode import current_mode
 from ds101.model.node import Node
@@ -83,3 +84,9 @@ class ReportingDict(dict[str, Any]):
 
     def __reduce__(self) -> Any:
         return dict, (dict(self),)
+
+
+def read_only(items: Mapping[str, Any], on_missing: Callable[[Any], None]) -> Mapping[str, Any]:
+    """Return attributes or storage as an invariant receives them. The keys of storage may be addresses."""
+    kind = searched_by_equality(ReportingDict) if Address in map(type, items) else ReportingDict
+    return MappingProxyType(kind(items, on_missing))

@@ -11,7 +11,7 @@ ds101.errors.Mistake: There is no client 'adda'. Known names: ada. Check the spe
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, fields
+from dataclasses import MISSING, dataclass, fields
 from difflib import get_close_matches
 from enum import Enum
 from typing import Any
@@ -146,14 +146,43 @@ def type_name(kind: Any, known: Collection[str], *, timers: bool = True) -> str:
     return kind
 
 
+def type_names(kind: Any, known: Collection[str], *, timers: bool = True) -> frozenset[str]:
+    """Return the names of a type and its subclasses. The arguments and errors are those of `type_name`.
+
+    If `known` is a mapping, its classes decide what a name means. Otherwise, a string matches only itself.
+    """
+    name = type_name(kind, known, timers=timers)
+    if not current_mode().adapts_queries:
+        return frozenset({name})
+    classes = {cls.__name__: cls for cls in with_subclasses(kind)} if isinstance(kind, type) else {}
+    if isinstance(known, Mapping):
+        classes.update(known)
+    # Names are compared because a rerun cell defines its classes again.
+    subclasses = (other for other, cls in classes.items() if name in (base.__name__ for base in cls.__mro__))
+    return frozenset({name, *subclasses})
+
+
+def sent_types(kind: Any, field_names: Iterable[str], types: Mapping[str, type[Any]]) -> frozenset[str]:
+    """Check the arguments of `sent`, and return the names of the types that match."""
+    messages = {name: cls for name, cls in types.items() if issubclass(cls, Message)}
+    names = type_names(kind, messages, timers=False)
+    classes = [messages[name] for name in sorted(names) if name in messages]
+    if not classes:
+        classes = (
+            [kind] if isinstance(kind, type) else [cls for cls in with_subclasses(Message) if cls.__name__ == kind]
+        )
+    check_field_names(field_names, classes)
+    return names
+
+
 def has_fields(message: Any, values: Mapping[str, Any]) -> bool:
-    """Return whether a message has these field values.
+    """Return whether a message has these field values. It may lack a field that only another subclass has.
 
     Raises:
         Mistake: If a value differs only in its type, as "done" does from `Status.DONE`, and so would never match.
     """
     for name, wanted in values.items():
-        actual = getattr(message, name)
+        actual = getattr(message, name, MISSING)
         if actual == wanted:
             continue
         if _resembles(actual, wanted) and current_mode().checks_names:
@@ -163,12 +192,6 @@ def has_fields(message: Any, values: Mapping[str, Any]) -> bool:
             )
         return False
     return True
-
-
-def refuse_message(other: object) -> None:
-    """Raise `Mistake` if an item of `sent` is being compared with a message, which it would never equal."""
-    if isinstance(other, Message):
-        raise Mistake(f"An item of `sent` never equals {other!r}. Compare its `.body`, which is the message.")
 
 
 def _resembles(first: Any, second: Any) -> bool:

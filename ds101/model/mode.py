@@ -18,6 +18,9 @@ class Mode:
     # Reject names that the nodes never use. A lab's properties are written for every design, and the judge cannot read
     # the code in a sandbox.
     checks_names: bool = True
+    # Let an address equal its client's name, let a class match its subclasses, and give each property its own values. A
+    # lab's properties need none of this, and the judge cannot see the classes or copy the values in a sandbox.
+    adapts_queries: bool = True
     # Withhold a pass if a check had nothing to verify, or was inconclusive in some state. A lab's check answers in that
     # way when a run did not exercise its property, and the lab decides whether its runs as a whole tested anything.
     doubts_empty_checks: bool = True
@@ -57,6 +60,7 @@ LIBRARY_MODE = Mode()
 CHECK_MODE = Mode(allows_large_data=False)  # For exercises, and for the processes and sandboxes of a lab.
 LAB_MODE = Mode(
     checks_names=False,
+    adapts_queries=False,
     doubts_empty_checks=False,
     isolates_nodes=False,
     probes_order=False,

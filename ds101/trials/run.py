@@ -1,41 +1,30 @@
 """`Run`, the result of running a trial."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Concatenate, NamedTuple
 
+from ds101.checks.result import CheckResult
 from ds101.errors import NodeError
 from ds101.event import NOT_KEPT
 from ds101.history import History, _ReusableIterator
+from ds101.model.adapted_events import adapted, copy_of_json
+from ds101.model.addresses import with_addresses
 from ds101.model.attribute_names import ReportingDict
-from ds101.model.known_names import check_field_names, has_fields, refuse_message, type_name
+from ds101.model.known_names import has_fields, sent_types
 from ds101.model.messages import Message, TypeRegistry
 from ds101.model.mode import current_mode
 from ds101.model.node import Node
-from ds101.trace import Event, Trace
+from ds101.model.property_values import own_operations
+from ds101.model.sent import Sent as Sent
+from ds101.trace import Trace
 from ds101.trials.faults.crash_sites import Visits
 from ds101.trials.faults.fault_timeline import FaultTimeline
 from ds101.units import Seconds
 
 Settings = Mapping[str, Any]
-
-
-class Sent(NamedTuple):
-    """A message that was sent, with its send event."""
-
-    src: str
-    dst: str
-    body: Any
-    event: Event
-
-    def __eq__(self, other: object) -> bool:
-        refuse_message(other)
-        return tuple.__eq__(self, other)
-
-    def __ne__(self, other: object) -> bool:
-        return not self == other
 
 
 class Audit(NamedTuple):
@@ -75,6 +64,7 @@ class Run:
         printed: In a lab's check, the last lines of output, each paired with the name of its node or an empty string.
         shared_variables: The variables that the simulated nodes share and have changed, unlike real processes.
         real_input: A description of a real clock or generator that a simulated handler read, if there is one.
+        invariant_result: The result of the invariants, if the trial ran with any. A violation ends the run.
     """
 
     trace: Trace
@@ -90,35 +80,33 @@ class Run:
     printed: tuple[tuple[str, str], ...] = field(default=(), repr=False, compare=False, kw_only=True)
     shared_variables: tuple[str, ...] = field(default=(), repr=False, compare=False, kw_only=True)
     real_input: str = field(default="", repr=False, compare=False, kw_only=True)
+    invariant_result: CheckResult | None = field(default=None, repr=False, kw_only=True)
 
     def sent(self, kind: type[Message] | str, **fields: Any) -> Iterator[Sent]:
         """Iterate over the matching messages, in the order in which they were sent.
 
         Args:
-            kind: A message class or its name. Subclasses do not match.
+            kind: A message class or its name. Subclasses match too.
             **fields: Field values that a message must have.
 
         Returns:
             An iterator over the matching messages, which is false if there are none left. A loop does not use it up.
 
         Raises:
-            Mistake: If there is no such message type or field, if only subclasses of the type were sent, or if a
-                value differs from a field's only in its type.
+            Mistake: If there is no such message type or field, or if a value differs from a field's only in its type.
         """
-        messages = {name: cls for name, cls in self.types.items() if issubclass(cls, Message)}
-        name = type_name(kind, messages, timers=False)
-        if isinstance(kind, type) or name in messages:
-            check_field_names(fields, [kind if isinstance(kind, type) else messages[name]])
-        if current_mode().checks_names and not self.trace.cut:
-            for base in {base for cls in messages.values() for base in cls.__mro__[1:] if base.__name__ == name}:
-                self.trace._all_names.check_exact_type(base)
-        return _ReusableIterator(self._sent(name, fields))
+        return _ReusableIterator(self._sent(sent_types(kind, fields, self.types), fields))
 
-    def _sent(self, kind: str, fields: Mapping[str, Any]) -> Iterator[Sent]:
+    def _sent(self, names: frozenset[str], fields: Mapping[str, Any]) -> Iterator[Sent]:
+        is_adapted = current_mode().adapts_queries
         for event in self.trace:
             # Only a lab's stage on real processes omits the fields of long messages. `Trial.run` keeps them.
-            if event.kind == "send" and event.type == kind and NOT_KEPT not in event.body:
-                body = self.types.decode({"type": event.type, "body": dict(event.body)})
+            if event.kind == "send" and event.type in names and NOT_KEPT not in event.body:
+                wire = copy_of_json(event.body) if is_adapted else dict(event.body)
+                body = self.types.decode({"type": event.type, "body": wire})
+                if is_adapted:
+                    event = adapted(event, self._clients, self.types)
+                    body = with_addresses(body, self._clients)
                 if has_fields(body, fields):
                     yield Sent(event.src, event.dst, body, event)
 
@@ -148,13 +136,17 @@ class Run:
 
     def _with_own_states(self) -> Run:
         """Return a copy for a check, so that a `pop` or `sort` in it cannot change what a later check sees."""
-        states = {
-            node: ReportingDict(deepcopy(state), state.on_missing) if isinstance(state, ReportingDict) else state
-            for node, state in self.states.items()
-        }
-        copy = replace(self, states=states)
+        clients = self._clients if current_mode().adapts_queries else ()
+        states = {node: _own_state(state, clients) for node, state in self.states.items()}
+        history = History(own_operations(self.history, clients), self.history._check_name)
+        self.trace._discard_adapted_events()
+        copy = replace(self, states=states, history=history)
         vars(copy)["_analyses"] = self._analyses
         return copy
+
+    @cached_property
+    def _clients(self) -> frozenset[str]:
+        return frozenset(operation.client for operation in self.history).union(self.trace.known.clients)
 
     @property
     def is_simulated(self) -> bool:
@@ -194,3 +186,9 @@ class Run:
 
     def __repr__(self) -> str:
         return f"<run: {self.trace!r}, {self.history!r}>"
+
+
+def _own_state(state: Mapping[str, Any], clients: Collection[str]) -> Mapping[str, Any]:
+    if not isinstance(state, ReportingDict):
+        return state
+    return ReportingDict(with_addresses(deepcopy(state), clients), state.on_missing)

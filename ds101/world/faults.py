@@ -26,6 +26,7 @@ from ds101.units import Seconds
 
 ANY = "*"
 ANY_NODE = "any node"
+OR = " or "  # This joins a class and its subclasses in the `type` of a fault. Replay lines store it.
 
 
 class Link(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
@@ -180,7 +181,7 @@ class Partition(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
 
 
 class Drop(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
-    """The loss of the next `times` messages of a given type from `src` to `dst`."""
+    """The loss of the next `times` messages of a given type, or of "A or B", from `src` to `dst`."""
 
     type: str
     src: str
@@ -190,6 +191,10 @@ class Drop(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
     def __post_init__(self) -> None:
         if type(self.times) is not int or self.times < 1:
             raise Mistake(f"times={self.times!r} is not valid. Give the number of messages to drop, at least 1.")
+
+    def is_for(self, type_name: str) -> bool:
+        """Return whether this fault drops messages of this type."""
+        return type_name in self.type.split(OR)
 
     def applies_to(self, src: str, dst: str) -> bool:
         """Return whether this fault applies to messages from `src` to `dst`."""
@@ -216,7 +221,7 @@ class CrashPoint(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
 
     Attributes:
         node: The name of the node.
-        type: The name of the message or timer type.
+        type: The name of the message or timer type, or several names, as in "A or B".
         when: Whether the crash happens just before the event, just after it, or during its handler. In a crash after a
             handler, the handler's storage assignments are durable, but none of its messages have been sent.
         effects: For a crash during a handler, the number of storage assignments and sends that complete first.
@@ -234,6 +239,10 @@ class CrashPoint(msgspec.Struct, frozen=True, tag=True, tag_field="fault"):
             raise Mistake(
                 f"effects={self.effects!r} is not valid. Give the number of storage assignments and sends, at least 1."
             )
+
+    def is_for(self, type_name: str) -> bool:
+        """Return whether an event of this type triggers the crash."""
+        return self.type == ANY or type_name in self.type.split(OR)
 
 
 Fault = Link | RandomLatency | Partition | Drop | CrashPoint | Held

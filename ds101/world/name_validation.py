@@ -7,13 +7,13 @@ from typing import Any
 
 from ds101.errors import LaunchError, Mistake, Timeout, Unreachable
 from ds101.event import listed
-from ds101.model.known_names import MIN_SIMILARITY
-from ds101.model.messages import Message, Timer
+from ds101.model.known_names import MIN_SIMILARITY, type_names
+from ds101.model.messages import Message, Timer, with_subclasses
 from ds101.model.mode import current_mode
 from ds101.model.node import Node, handler_for, handlers_of
 from ds101.trace import Trace
 from ds101.world.effects import no_handler
-from ds101.world.faults import ANY, ANY_NODE, Drop, Fault, participants
+from ds101.world.faults import ANY, ANY_NODE, OR, Drop, Fault, participants
 
 MAX_EXPLORED_NODES = 60  # The model checker's state space grows with every node.
 MIN_NODE_SIMILARITY = 0.85  # This is high enough to allow a client called reader next to a node called leader.
@@ -119,7 +119,7 @@ def check_not_a_misspelled_node(name: str, nodes: Collection[str]) -> None:
 
 def check_used(event: type, types: Mapping[str, type], classes: Iterable[type[Node]]) -> None:
     """Raise `Mistake` for a message or timer class that no node can send or handle."""
-    if event.__name__ not in types and not any(handler_for(cls, event) for cls in classes):
+    if type_names(event, types).isdisjoint(types) and not any(handler_for(cls, event) for cls in classes):
         raise Mistake(
             f"No node sends or handles {event.__name__}, so the fault would never occur. "
             f"Use one of {listed(types) or 'the types that the nodes handle'}."
@@ -128,7 +128,7 @@ def check_used(event: type, types: Mapping[str, type], classes: Iterable[type[No
 
 def check_receives(node: str, node_class: type[Node], event: type) -> None:
     """Raise `Mistake` if a fault waits for a node to receive a message or timer for which it has no handler."""
-    if handler_for(node_class, event) is None:
+    if not any(handler_for(node_class, kind) for kind in with_subclasses(event)):
         raise Mistake(
             f"{node} has no handler for {event.__name__}, so the fault would never occur. "
             f"It handles {listed(sorted(handlers_of(node_class))) or 'nothing'}.",
@@ -136,11 +136,11 @@ def check_receives(node: str, node_class: type[Node], event: type) -> None:
         )
 
 
-def event_name(event: Any) -> str:
-    """Return the name of a message or timer class, and raise `Mistake` for anything else."""
+def event_name(event: Any, types: Mapping[str, type] | None = None) -> str:
+    """Return the `type` of a fault for a message or timer class and its subclasses, or else raise `Mistake`."""
     if not (isinstance(event, type) and issubclass(event, Message | Timer)):
         raise Mistake(f"{event!r} is not a message or timer class. Pass the class itself, such as Greet.")
-    return event.__name__
+    return OR.join([event.__name__, *sorted(type_names(event, types or ()) - {event.__name__})])
 
 
 def check_dropped_types(drops: Iterable[Drop], trace: Trace) -> None:

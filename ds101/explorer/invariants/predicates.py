@@ -48,18 +48,55 @@ YES = DecisionLeaf(True)
 NO = DecisionLeaf(False)
 
 
-class MemoizedPredicate:
-    """A predicate on states, with its statement and a decision tree of its results so far."""
+class Predicate:
+    """A predicate on states, with its statement."""
 
-    def __init__(self, name: str, function: PredicateFunction, reader: StateReader) -> None:
+    def __init__(self, name: str, function: PredicateFunction) -> None:
         self.name = name
         self.function = function
-        self.reader = reader
         self.title = name.replace("_", " ")
         self.sentence = " ".join((inspect.getdoc(_unwrapped(function)) or self.title).split("\n\n")[0].split())
         self.hint = str(getattr(function, "hint", ""))
-        self.was_inconclusive = False
         self.was_exercised = False  # This stays false if a check had nothing to verify in any state.
+
+    def call(self, view: Any) -> DecisionLeaf:
+        """Return the result for a view, raising `Mistake` if the function fails or returns something else."""
+        try:
+            with checking_one_of_many():
+                result = self.function(view)
+        except AssertionError as error:
+            return DecisionLeaf(False, str(error).partition("\n")[0])
+        except Ds101Error:
+            raise
+        except Exception as error:
+            raise Mistake(
+                f"{self.name} raised {type(error).__name__}: {error}. It is called in every state, including the "
+                "initial state and states in which a node has crashed and has no attributes."
+            ) from error
+        self.was_exercised |= not (isinstance(result, CheckResult) and result.unseen)
+        if isinstance(result, CheckResult):
+            return (
+                YES if result.verdict is Verdict.HOLDS else DecisionLeaf(_TRUTH_VALUES[result.verdict], result.headline)
+            )
+        if isinstance(result, Verdict):
+            return DecisionLeaf(_TRUTH_VALUES[result])
+        if not isinstance(result, bool):
+            raise Mistake(
+                f"{self.name} returned {result!r}. Return True, False, a Verdict or a CheckResult on every code path."
+            )
+        return YES if result else NO
+
+    def __repr__(self) -> str:
+        return f"<{self.name}: {self.sentence}>"
+
+
+class MemoizedPredicate(Predicate):
+    """A predicate with a decision tree of its results so far."""
+
+    def __init__(self, name: str, function: PredicateFunction, reader: StateReader) -> None:
+        super().__init__(name, function)
+        self.reader = reader
+        self.was_inconclusive = False
         self.root: DecisionNode | DecisionLeaf | None = None
         self._dict_order = DictOrderProbe()
         self._evaluations: dict[State, Evaluation] = {}  # The calls that have read `view.sent`.
@@ -102,7 +139,7 @@ class MemoizedPredicate:
         accesses: list[tuple[Access, Key]] = []
         self.reader.used_dicts.clear()
         try:
-            answer = self._call(View(self.reader, state, accesses))
+            answer = self.call(View(self.reader, state, accesses))
         except Mistake:
             if self.reader.used_dicts:  # The real order may not cause this error.
                 raise RestartSearch("order") from None
@@ -111,6 +148,8 @@ class MemoizedPredicate:
             if self.reader.restart is not None:
                 raise self.reader.restart
         if dicts := list(self.reader.used_dicts.values()):
+            if self.reader.values.take_back():  # The repeats would get new dicts, and not the reordered ones.
+                raise RestartSearch("order")
             repeat = partial(self._truth_in, View(self.reader, state))
             if self._dict_order.changes(answer.holds, repeat, dicts):
                 raise RestartSearch("order")
@@ -130,35 +169,9 @@ class MemoizedPredicate:
 
     def _truth_in(self, view: View) -> bool | Mistake | None:
         try:
-            return self._call(view).holds
+            return self.call(view).holds
         except Mistake as error:
             return error
-
-    def _call(self, view: View) -> DecisionLeaf:
-        try:
-            with checking_one_of_many():
-                result = self.function(view)
-        except AssertionError as error:
-            return DecisionLeaf(False, str(error).partition("\n")[0])
-        except Ds101Error:
-            raise
-        except Exception as error:
-            raise Mistake(
-                f"{self.name} raised {type(error).__name__}: {error}. It is called in every state, including the "
-                "initial state and states in which a node has crashed and has no attributes."
-            ) from error
-        self.was_exercised |= not (isinstance(result, CheckResult) and result.unseen)
-        if isinstance(result, CheckResult):
-            return (
-                YES if result.verdict is Verdict.HOLDS else DecisionLeaf(_TRUTH_VALUES[result.verdict], result.headline)
-            )
-        if isinstance(result, Verdict):
-            return DecisionLeaf(_TRUTH_VALUES[result])
-        if not isinstance(result, bool):
-            raise Mistake(
-                f"{self.name} returned {result!r}. Return True, False, a Verdict or a CheckResult on every code path."
-            )
-        return YES if result else NO
 
     def _memoize(self, accesses: Iterable[tuple[Access, Key]], answer: DecisionLeaf) -> None:
         path = list(dict(accesses).items())
@@ -179,9 +192,6 @@ class MemoizedPredicate:
 
     def _node_for(self, access: Access) -> DecisionNode:
         return DecisionNode(access, self.reader.key_reader(access))
-
-    def __repr__(self) -> str:
-        return f"<{self.name}: {self.sentence}>"
 
 
 def named_predicates(functions: Any, argument: str) -> dict[str, PredicateFunction]:

@@ -12,45 +12,27 @@ Every read is recorded, so an invariant is called again only in states that diff
 """
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
-from dataclasses import dataclass
-from operator import itemgetter
-from types import MappingProxyType
 from typing import Any, Literal
 
 from ds101.explorer.invariants.client_history import history_of
-from ds101.explorer.invariants.name_audit import NameAudit
-from ds101.explorer.message_table import Envelope, bits_of
+from ds101.explorer.invariants.name_audit import NameAudit, TypeNames
+from ds101.explorer.message_table import bits_of
 from ds101.explorer.probes.determinism import RestartSearch
-from ds101.explorer.probes.dict_order import Dicts, watch_dicts
+from ds101.explorer.probes.dict_order import Dicts, WatchedDict, watch_dicts
 from ds101.explorer.spaces.space import Fields, Space, State
 from ds101.history import History
-from ds101.model.attribute_names import ReportingDict
-from ds101.model.frozen import freeze
-from ds101.model.known_names import has_fields, refuse_message, unknown_name
+from ds101.model.addresses import with_addresses
+from ds101.model.attribute_names import read_only
+from ds101.model.known_names import KnownNames, has_fields, unknown_name
 from ds101.model.messages import Message
+from ds101.model.property_values import PropertyValues, own_operations
+from ds101.model.sent import Sent as Sent
+from ds101.model.storage import key_order
 
 Access = tuple[str, Any]  # The part of the state that was read.
 Key = Hashable  # The value of that part, in a compact form.
+Part = tuple[str, int, int]  # The attributes or the storage, of the node at a position, in one of its local states.
 Reader = Callable[[State, Fields], Key]
-READ_ONLY_MESSAGE = "An invariant must not modify the state that it checks. Make a copy, and modify that instead."
-
-
-@dataclass(frozen=True, slots=True)
-class Sent:
-    """A message (`body`) that was sent from the address `src` to the address `dst`."""
-
-    src: str
-    dst: str
-    body: Any
-
-    def __eq__(self, other: object) -> bool:
-        refuse_message(other)
-        if not isinstance(other, Sent):
-            return NotImplemented
-        return (self.src, self.dst, self.body) == (other.src, other.dst, other.body)
-
-    def __repr__(self) -> str:
-        return f"<{self.src} → {self.dst} {self.body!r}>"
 
 
 class StateReader:
@@ -58,15 +40,15 @@ class StateReader:
 
     def __init__(self, space: Space) -> None:
         self.space = space
-        self.audit = NameAudit(space)
+        self.audit = NameAudit((table.node_class for table in space.tables), space.types)
+        self.values = PropertyValues({WatchedDict: WatchedDict.reduce_unnoticed})
         self.restart: RestartSearch | None = None
+        self._participants = KnownNames(space.nodes, space.names[len(space.nodes) :])
+        self._clients = self._participants.clients if space.features.mode.adapts_queries else ()
         self._readers: dict[Access, Reader] = {}
-        self._states: dict[tuple[int, int], Mapping[str, Any]] = {}
-        self._stored: dict[tuple[int, int], Mapping[str, Any]] = {}
-        self._sent: dict[int, tuple[Envelope, int, Sent]] = {}  # Keyed by the message's "ever sent" bit.
         # The dicts whose order the running predicate may have seen, if the states do not record that order.
         self.used_dicts: Dicts = {}
-        self._unwatched_dicts: dict[int, Dicts] = {}  # By the ID of the attributes or the storage that holds them.
+        self._unwatched_dicts: dict[Part, Dicts] = {}
 
     def restart_for(self, feature: Literal["sent", "history"]) -> RestartSearch:
         """Return the exception that adds a feature to the states, and remember it in case the predicate catches it."""
@@ -90,7 +72,7 @@ class StateReader:
             return lambda _, fields: fields[first:last]
         return self._reader_of_sent(target)
 
-    def _reader_of_sent(self, type_name: str | None) -> Reader:
+    def _reader_of_sent(self, type_names: TypeNames) -> Reader:
         envelopes = self.space.messages.envelopes
         sent_mask = self.space.sent_mask
         known = mask = 0
@@ -99,56 +81,68 @@ class StateReader:
             nonlocal known, mask
             if known != len(envelopes):
                 known = len(envelopes)
-                mask = sent_mask(type_name)
+                mask = sent_mask(type_names)
             return state & mask
 
         return read
 
     def state(self, position: int, local: int) -> Mapping[str, Any]:
         """Return a node's attributes, which are empty if it has crashed."""
-        if (position, local) not in self._states:
-            tree = self.space.tables[position].locals[local].attributes
-            values = freeze(self.space.codec.decode_for_probes(tree), READ_ONLY_MESSAGE)
-            self._states[position, local] = self._mapping(values, self.audit.missing_attribute)
-        return self._used(self._states[position, local])
+        key = ("attributes", position, local)
+        return self._used(key, self.values.lend(key, self._decode_attributes, key))
 
     def stored(self, position: int, local: int) -> Mapping[str, Any]:
         """Return the contents of a node's storage."""
-        if (position, local) not in self._stored:
-            content = self.space.tables[position].locals[local].storage
-            decode = self.space.codec.decode_for_probes
-            values = {key: freeze(decode(tree), READ_ONLY_MESSAGE) for key, tree in content}
-            self._stored[position, local] = self._mapping(values, self.audit.missing_key)
-        return self._used(self._stored[position, local])
+        key = ("storage", position, local)
+        return self._used(key, self.values.lend(key, self._decode_storage, key))
 
-    def _mapping(self, values: Mapping[str, Any], on_missing: Callable[[Any], None]) -> Mapping[str, Any]:
-        mapping = MappingProxyType(ReportingDict(values, on_missing))
+    def _decode_attributes(self, key: Part) -> Mapping[str, Any]:
+        _, position, local = key
+        values = self.space.codec.decode_for_probes(self.space.tables[position].locals[local].attributes)
+        return self._mapping(key, values, self.audit.missing_attribute)
+
+    def _decode_storage(self, key: Part) -> Mapping[str, Any]:
+        _, position, local = key
+        content = dict(self.space.tables[position].locals[local].storage)
+        values = {name: self.space.codec.decode_for_probes(content[name]) for name in sorted(content, key=key_order)}
+        return self._mapping(key, values, self.audit.missing_key)
+
+    def _mapping(self, key: Part, values: dict[str, Any], on_missing: Callable[[Any], None]) -> Mapping[str, Any]:
+        values = with_addresses(values, self._clients, self.space.codec.is_shared)
         if not self.space.features.order and (unwatched := watch_dicts(values, self.used_dicts)):
-            self._unwatched_dicts[id(mapping)] = unwatched
-        return mapping
+            self._unwatched_dicts[key] = unwatched
+        return read_only(values, on_missing)
 
-    def _used(self, mapping: Mapping[str, Any]) -> Mapping[str, Any]:
+    def _used(self, key: Part, mapping: Mapping[str, Any]) -> Mapping[str, Any]:
         if self._unwatched_dicts:
-            self.used_dicts.update(self._unwatched_dicts.get(id(mapping), ()))
+            self.used_dicts.update(self._unwatched_dicts.get(key, ()))
         return mapping
 
     def sent(self, key: int, copies: Mapping[int, int]) -> list[Sent]:
         """Return the messages that a key represents, with their copies, sorted by sender, receiver and type."""
-        messages = sorted(map(self._decode_sent, bits_of(key)), key=itemgetter(0))
-        if not copies:
-            return [sent for _, _, sent in messages]
-        return [sent for _, number, sent in messages for _ in range(copies.get(number, 1))]
+        envelopes = self.space.messages.envelopes
+        numbers = sorted(map(self.space.envelope_of_bit, bits_of(key)), key=envelopes.__getitem__)
+        if copies:
+            numbers = [number for number in numbers for _ in range(copies.get(number, 1))]
+        return [self.values.lend(number, self._decode_sent, number) for number in numbers]
 
-    def _decode_sent(self, bit: int) -> tuple[Envelope, int, Sent]:
-        if bit not in self._sent:
-            number = self.space.envelope_of_bit(bit)
-            envelope = self.space.messages.envelopes[number]
-            self._sent[bit] = envelope, number, Sent(envelope.src, envelope.dst, self.space.message(envelope))
-        return self._sent[bit]
+    def _decode_sent(self, number: int) -> Sent:
+        envelope = self.space.messages.envelopes[number]
+        return Sent(*with_addresses((envelope.src, envelope.dst, self.space.message(envelope)), self._clients))
 
     def history(self, key: Any) -> History:
         """Return the history that a key represents."""
-        return History(history_of(self.space.clients, key, self.space.types), self.audit.participants.check)
+        history = history_of(self.space.clients, key, self.space.types)
+        return History(own_operations(history, self._clients), self._participants.check)
+
+    def check_names(self) -> None:
+        """Raise `Mistake` for a name that matched nothing. Call this only after an exhaustive search."""
+        space = self.space
+        if space.features.mode.checks_names:
+            states = [local for table in space.tables for local in table.locals]
+            self.audit.check_attributes(name for local in states for name in local.attributes[1::2])
+            stored = (key for local in states for key, _ in local.storage)
+            self.audit.check_storage_keys(stored, space.names, (sent.body for sent in space.messages.envelopes))
 
 
 class View:
@@ -161,6 +155,7 @@ class View:
         looks: list[tuple[Access, Key]] | None = None,
         copies: Mapping[int, int] | None = None,
     ) -> None:
+        glass.values.take_back()  # The previous predicate may have changed what it read.
         self._copies = copies or {}  # How often messages that the state does not count were sent, by their ids.
         self._reader = glass
         self._state = state
@@ -206,7 +201,7 @@ class View:
         tracks the copies only for a property whose result depends on them, and is faster if none does.
 
         Args:
-            kind: A message class or its name. Subclasses do not match. By default, messages of any type match.
+            kind: A message class or its name. Subclasses match too. By default, messages of any type match.
             **having: Field values that a message must have.
 
         Returns:
@@ -215,15 +210,15 @@ class View:
         Raises:
             Mistake: If there is no such message type or field, or if a value differs from a field's only in its type.
         """
-        name = self._reader.audit.message_type(kind, having)
+        names = self._reader.audit.message_type(kind, having)
         if not self._reader.space.features.sent:
             raise self._reader.restart_for("sent")
-        messages = self._reader.sent(self._access("sent", name), self._copies_of(name))
+        messages = self._reader.sent(self._access("sent", names), self._copies_of(names))
         return [message for message in messages if has_fields(message.body, having)]
 
-    def _copies_of(self, type_name: str | None) -> Mapping[int, int]:
+    def _copies_of(self, type_names: TypeNames) -> Mapping[int, int]:
         space = self._reader.space
-        if not space.features.counted or type_name not in (None, *space.features.counted):
+        if not space.features.counted or (type_names and type_names.isdisjoint(space.features.counted)):
             return self._copies
         copies = dict(self._copies)
         for table in space.tables:

@@ -7,14 +7,13 @@ again with states that do record the order.
 """
 
 from collections import OrderedDict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice, permutations
 from typing import Any
 
 from ds101.canonical import CanonicalValue, Codec
 from ds101.explorer.handlers.handler_runner import StoredValues
 from ds101.introspection.state import objects_within
-from ds101.model.frozen import FrozenDict
 
 MAX_PERMUTED_KEYS = 4  # A larger dict is only reversed and rotated.
 MAX_ROTATIONS = 8
@@ -32,8 +31,8 @@ def _noting_use(method: Callable[..., Any]) -> Callable[..., Any]:
     return noted
 
 
-class WatchedDict(FrozenDict):  # type: ignore[misc]  # The base class is built by a function.
-    """A read-only dict that adds itself to `used` whenever it reveals the order of its keys."""
+class WatchedDict(dict[Any, Any]):
+    """A dict that adds itself to `used` whenever it reveals the order of its keys."""
 
     used: Dicts
     # Once `__iter__` is overridden, the interpreter also copies and merges the dict by way of `keys`.
@@ -43,14 +42,32 @@ class WatchedDict(FrozenDict):  # type: ignore[misc]  # The base class is built 
     keys = _noting_use(dict.keys)
     values = _noting_use(dict.values)
     items = _noting_use(dict.items)
+    popitem = _noting_use(dict.popitem)
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        return dict, (dict(self),)
+
+    def reduce_unnoticed(self) -> Any:
+        """Return the form for `pickle` without counting that as a use."""
+        return tuple, (list(dict.items(self)),)
 
 
-def watch_dicts(values: Mapping[str, Any], used: Dicts) -> Dicts:
-    """Make the dicts in some frozen values add themselves to `used`, and return those that cannot be made to."""
+def watch_dicts(values: dict[str, Any], used: Dicts) -> Dicts:
+    """Replace the dicts in some fresh values with ones that add themselves to `used`, and return the remaining ones."""
+
+    def watched(value: Any) -> Any:
+        if type(value) in (list, tuple):
+            return type(value)(map(watched, value))
+        if type(value) is not dict:
+            return value
+        copy = WatchedDict({key: watched(item) for key, item in value.items()})
+        copy.used = {}  # The search below is not a use.
+        return copy
+
+    values.update({name: watched(value) for name, value in values.items()})
     unwatched: Dicts = {}
     for value in _dicts_within(values.values()):
-        if type(value) is FrozenDict:
-            value.__class__ = WatchedDict
+        if type(value) is WatchedDict:
             value.used = used
         else:  # This is a subclass such as `defaultdict`, or a dict inside one of the user's objects.
             unwatched[id(value)] = value
@@ -122,6 +139,5 @@ def _other_orders(items: list[Any]) -> Iterator[Sequence[Any]]:
 
 
 def _refill(mapping: dict[Any, Any], items: Sequence[Any]) -> None:
-    # The methods of the base class work on a read-only dict too.
     dict.clear(mapping)
     dict.update(mapping, items)

@@ -189,7 +189,7 @@ class Space:
         # A step whose handler fails leads to no state, so `successors` reports it here.
         self.failed: list[Step] = []
         # For each message type, this holds the number of envelopes that a mask covers, and that mask.
-        self._sent_masks: dict[str | None, tuple[int, int]] = {}
+        self._sent_masks: dict[frozenset[str] | None, tuple[int, int]] = {}
 
     # Stepping a state
 
@@ -262,16 +262,16 @@ class Space:
         inbox = local_state << self.inbox_shift
         return local_state | inbox | self.components[position].bits
 
-    def sent_mask(self, type_name: str | None) -> int:
-        """Return the mask of the "ever sent" bits for the known messages of this type, or of all types for None."""
-        covered, mask = self._sent_masks.get(type_name, (0, 0))
+    def sent_mask(self, type_names: frozenset[str] | None) -> int:
+        """Return the mask of the "ever sent" bits for the known messages of these types, or of all types for None."""
+        covered, mask = self._sent_masks.get(type_names, (0, 0))
         envelopes = self.messages.envelopes
         # The search keeps discovering envelopes, so a cached mask may have to catch up.
         if covered < len(envelopes):
             for envelope in range(covered, len(envelopes)):
-                if type_name is None or envelopes[envelope].type == type_name:
+                if type_names is None or envelopes[envelope].type in type_names:
                     mask |= 1 << self.sent_bit(envelope)
-            self._sent_masks[type_name] = (len(envelopes), mask)
+            self._sent_masks[type_names] = (len(envelopes), mask)
         return mask
 
     def message_bits(self, state: State) -> State:

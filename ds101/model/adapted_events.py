@@ -1,0 +1,100 @@
+"""The copies of events that the user's code gets from a trace, in which the obvious comparisons are right.
+
+The library itself reads the plain events, which are faster, and in which a call's address differs from its client.
+"""
+
+from collections.abc import Collection, Mapping
+from dataclasses import fields
+from operator import attrgetter
+from typing import Any
+
+from ds101.errors import Mistake
+from ds101.event import NOT_KEPT, Event
+from ds101.introspection.message_carrier import MessageCarrier, is_message_or_class
+from ds101.model.addresses import address_of, with_addresses
+from ds101.model.field_codecs import DecodeError
+from ds101.model.messages import Message, Timer, decode_body, with_subclasses
+
+_values_of = attrgetter(*(field.name for field in fields(Event)))
+
+
+class TypeName(str):
+    """The `type` of an event, which also equals the class of that name and its base classes."""
+
+    types: Mapping[str, type]
+    clients: Collection[str]
+
+    @property
+    def named_class(self) -> type | None:
+        """The class of this name. A loaded trace has no classes, so any that is defined has to do."""
+        if self in self.types:
+            return self.types[self]
+        return {cls.__name__: cls for base in (Message, Timer) for cls in with_subclasses(base)}.get(self)
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, type):
+            return str.__eq__(self, other)
+        ancestors = getattr(self.named_class, "__mro__", ())
+        return other.__name__ in (self, *(base.__name__ for base in ancestors))
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __reduce__(self) -> Any:
+        return str, (str(self),)
+
+    def __deepcopy__(self, memo: Any) -> TypeName:
+        return self
+
+    __hash__ = str.__hash__
+
+
+class AdaptedEvent(MessageCarrier, Event):
+    """An event that also behaves like its message or timer in `isinstance`, `match`, `==` and field access."""
+
+    __slots__ = ()
+
+    def _messages(self) -> tuple[Any, ...]:
+        name = self.type
+        if not isinstance(name, TypeName) or (cls := name.named_class) is None:
+            return ()
+        if NOT_KEPT in self.body:
+            raise Mistake(f"The trace omits the fields of this {name}, because it is long. Compare `event.type`.")
+        try:
+            return (with_addresses(decode_body(cls, copy_of_json(self.body)), name.clients),)
+        except DecodeError:  # The event names a type without carrying a value of it.
+            return ()
+
+    def __eq__(self, other: Any) -> bool:
+        if is_message_or_class(other):
+            return self._carries(other)
+        return bool(_values_of(self) == _values_of(other)) if isinstance(other, Event) else NotImplemented
+
+
+def copy_of_json(data: Any) -> Any:
+    """Return a deep copy of JSON data, in which all strings are plain."""
+    if isinstance(data, str):
+        return str.__str__(data)
+    if isinstance(data, dict):
+        return {copy_of_json(key): copy_of_json(item) for key, item in data.items()}
+    return type(data)(map(copy_of_json, data)) if type(data) in (list, tuple) else data
+
+
+def adapted(event: Event, clients: Collection[str], types: Mapping[str, type]) -> Event:
+    """Return a copy of an event for the user's code, given the clients and the types of its run."""
+    name = event.type
+    if name:
+        name = TypeName(name)
+        name.types = types
+        name.clients = clients
+    src = address_of(event.src, clients)
+    dst = address_of(event.dst, clients)
+    body = with_addresses(copy_of_json(event.body), clients)
+    return AdaptedEvent(
+        event.id, event.kind, event.at, event.node, event.clock, event.cause, src, dst, name, body, event.detail
+    )
+
+
+def plain(event: Event) -> Event:
+    """Return the event that the library works with, if this is a copy that `adapted` has made."""
+    return Event(*map(copy_of_json, _values_of(event))) if type(event) is AdaptedEvent else event
