@@ -48,7 +48,7 @@ class Simulation(World):
     """A deterministic simulation, such as `Simulation(Greeter, n=3, seed=7)` or `Simulation({"n1": Server})`.
 
     Two simulations with the same seed and the same method calls produce the same events on every machine and Python
-    version, provided that the nodes are deterministic (see `ds101.simulation.determinism`).
+    version, provided that the nodes are deterministic.
 
     A handler that uses `time`, `datetime`, `random` or `uuid` gets its node's simulated clock and seeded draws. If the
     nodes change a variable that real processes would not share, the method that ran them raises `Mistake`.

@@ -22,6 +22,8 @@ that the search could find.
 - stalls/           the explanation of a run that makes no progress
 - handmade_trace.py `TraceBuilder`, for writing traces by hand
 - evaluation.py     the calling convention for checks
+- invariants.py     checking invariants after every event of a trial
+- simulation_view.py  the `View` that they receive
 - handler_errors.py errors in handlers, which break a trial
 - evidence.py       `Evidence`, which says what some trials exercised
 - arguments.py      the checks for numbers, lists and functions

@@ -3,6 +3,7 @@
 import reprlib
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from typing import Any
 
 from ds101.checks.result import CheckResult, NothingChecked, Requirement, first_broken, holds
 from ds101.errors import Mistake
@@ -16,6 +17,8 @@ from ds101.verdict import Verdict
 Check = Callable[[Run], CheckResult | Verdict | bool]
 Checks = Check | Sequence[Check]
 CHECK_REMEDY = "Pass a function that takes a Run and returns True if the property holds."
+NO_PROPERTY = "There is nothing to check. Pass invariants=, a check, or both."
+VIEW_ONLY = ("nodes", "up", "is_up", "state", "storage")  # The members that a `View` has and a `Run` lacks.
 
 
 def evaluate(check: Check, run: Run) -> CheckResult:
@@ -40,6 +43,13 @@ def evaluate(check: Check, run: Run) -> CheckResult:
     except AssertionError as error:
         returned = False
         headline = str(error).partition("\n")[0]
+    except AttributeError as error:
+        if not (isinstance(error.obj, Run) and error.name in VIEW_ONLY):
+            raise
+        raise Mistake(
+            f"{name} reads .{error.name}, which an invariant's view has, but a check receives a finished Run. "
+            "Pass the function as invariants=, and leave out the check."
+        ) from error
     except NothingChecked as error:  # Other trials may still give the check something to verify.
         returned = CheckResult(Verdict.INCONCLUSIVE, str(error), unseen=True)
     if isinstance(returned, CheckResult):
@@ -63,30 +73,51 @@ def validate_check(check: object) -> None:
     check_function("check", check, CHECK_REMEDY)
 
 
-def listed(checks: Checks) -> list[Check]:
-    """Return one check or several as a list, or raise `Mistake` unless each is a function of a run."""
+def listed(checks: Checks | None, has_invariants: bool = False) -> list[Check]:
+    """Return one check or several as a list, or raise `Mistake` unless each is a function of a run.
+
+    If the runs have invariants, the list begins with a check that returns their result, and needs no other.
+    """
+    first = [invariants_hold] if has_invariants else []
+    if checks is None:
+        if not has_invariants:
+            raise Mistake(NO_PROPERTY)
+        return [*first]
     if not isinstance(checks, Sequence):
         check_function("check", checks, CHECK_REMEDY)
-        return [checks]
-    if not checks:
+        return [*first, checks]
+    if not (checks or has_invariants):
         raise invalid("check", checks, CHECK_REMEDY)
     for index, check in enumerate(checks):
         check_function(f"check[{index}]", check, CHECK_REMEDY)
-    return list(checks)
+    return [*first, *checks]
 
 
-def trial_check(check: Checks, allow_exceptions: bool) -> Check:
+def invariants_hold(run: Run) -> CheckResult:
+    """Every invariant is true after every event."""
+    assert run.invariant_result is not None
+    return run.invariant_result
+
+
+def violates_invariant(run: Run) -> bool:
+    """Return whether a run ended because an invariant was false."""
+    return run.invariant_result is not None and run.invariant_result.verdict is Verdict.BROKEN
+
+
+def trial_check(check: Checks | None, allow_exceptions: bool, has_invariants: bool = False) -> Check:
     """Return the check that decides a trial. Unless exceptions are allowed, an error in a handler breaks it.
 
     Raises:
         Mistake: If `check` is not a function of a run, or a list of them.
     """
-    checks = listed(check)
+    checks = listed(check, has_invariants)
 
     def combined(run: Run) -> CheckResult:
         # The check is not called, because it may fail on a run that ended early, which would hide the cause.
         if not allow_exceptions and run.error is not None and has_handler_error(run):
             return explain_error(run.error)
+        if violates_invariant(run) or checks == [invariants_hold]:
+            return invariants_hold(run)
         if len(checks) == 1:
             return _stated(checks[0], run)
         return first_broken(*(_as_rule(_stated(check, run), index) for index, check in enumerate(checks)))
@@ -115,7 +146,9 @@ def same_rule(check: Check, failure: CheckResult) -> Check:
     return restricted
 
 
-def replay_line_for(line: str, nodes: Nodes, check: Checks, allow_exceptions: bool) -> str:
+def replay_line_for(line: str, nodes: Nodes, check: Checks | None, allow_exceptions: bool, invariants: Any = ()) -> str:
     """Return the code that replays an encoded trial and checks it again."""
-    options = {"allow_exceptions": True} if allow_exceptions else {}
-    return replay_line("ds101.trials", "Counterexample.replay", line, nodes, check, **options)
+    arguments = (nodes,) if check is None else (nodes, check)
+    options = {"invariants": invariants, "allow_exceptions": allow_exceptions}
+    given = {name: value for name, value in options.items() if value}
+    return replay_line("ds101.trials", "Counterexample.replay", line, *arguments, **given)

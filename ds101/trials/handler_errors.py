@@ -21,6 +21,10 @@ class NoError(Requirement):
     signature: tuple[object, ...] = field(default=(), repr=False)
 
 
+class InvariantViolated(NodeError):
+    """An invariant is false. Like a message storm, this ends a trial, but it does not become the run's error."""
+
+
 class TrialSimulation(Simulation):
     """A simulation that reports an error in `start` at its next method call, so that such a run has a trace too."""
 

@@ -29,6 +29,7 @@ from ds101.model.type_discovery import sentinels_in
 from ds101.output.capture import capturing
 from ds101.simulation.simulated_inputs import SimulatedInputs
 from ds101.simulation.simulated_node import SimulatedNode
+from ds101.trials.evaluation import violates_invariant
 from ds101.trials.hash_order import may_depend_on_hashes
 from ds101.trials.trial import Classes, Run, Trial
 from ds101.world.effects import OutgoingMessage, Saved, TimerRequest
@@ -74,8 +75,10 @@ class OrderProbe:
             set_uses.uses.clear()
             with noting if is_noted else nullcontext():
                 run = trial.run_unchecked(nodes)
-            if run.shared_variables or run.real_input or (run.error is not None and not self._allow_exceptions):
+            has_failed = violates_invariant(run) or (run.error is not None and not self._allow_exceptions)
+            if has_failed or run.shared_variables or run.real_input:
                 return run  # The search will not pass anyway.
+            trial = trial._checking(None)
             if set_uses.uses and not is_noted:
                 with noting, capturing():
                     trial.run_unchecked(nodes, watch=False)

@@ -5,11 +5,11 @@ The same trial can run in a simulation, where its result is deterministic, or on
 
 import base64
 import zlib
-from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
@@ -29,7 +29,7 @@ from ds101.trials.fault_schedule import FaultSchedule
 from ds101.trials.faults.crash_sites import CrashSiteProbe
 from ds101.trials.faults.fault_timeline import longest_delay
 from ds101.trials.faults.lasting_crashes import audit_of_survivors, doomed_nodes
-from ds101.trials.handler_errors import TrialSimulation
+from ds101.trials.handler_errors import InvariantViolated, TrialSimulation
 from ds101.trials.hash_order import split_hash_seed
 from ds101.trials.run import Audit
 from ds101.trials.run import Run as Run
@@ -48,6 +48,9 @@ from ds101.world.faults import Link
 from ds101.world.message_tracing import tracing_whole_messages
 from ds101.world.name_validation import classes_by_name
 from ds101.world.watchdog import handler_timeout
+
+if TYPE_CHECKING:
+    from ds101.trials.invariants import Invariants
 
 Classes = type[Node] | Mapping[str, type[Node]]
 Nodes = Classes | Callable[[Settings], Classes]  # A function builds the classes from a trial's settings.
@@ -89,6 +92,7 @@ class Trial:
             after a "no restart" event.
         declared: What the system declares, if the trial was generated. It does not affect the run.
         script: The steps that an `Adversary` has chosen. They take the place of the clients and the fault schedule.
+        invariants: For internal use. It lets the trials that shrinking derives from this one end at a violation too.
 
     Raises:
         Mistake: If the mapping gives a client's calls as a generator, which could be used only once.
@@ -105,6 +109,7 @@ class Trial:
     audit: Workload = ()
     declared: Declaration = field(default=NO_DECLARATION, compare=False)
     script: Script | None = field(default=None, hash=False)
+    invariants: "Invariants | None" = field(default=None, compare=False)
 
     def __init__(
         self,
@@ -120,10 +125,11 @@ class Trial:
         audit: Workload | Mapping[str, Sequence[Call]] = (),
         declared: Declaration = NO_DECLARATION,
         script: Script | None = None,
+        invariants: "Invariants | None" = None,
     ) -> None:
         vars(self).update(n=n, seed=seed, seconds=seconds, workload=_pairs(workload), faults=faults, latency=latency)
         vars(self).update(settings=_constants(settings), settle=settle, audit=_pairs(audit), declared=declared)
-        vars(self).update(script=script)
+        vars(self).update(script=script, invariants=invariants)
 
     def classes(self, nodes: Nodes) -> dict[str, type[Node]]:
         """Return the class of each node in this trial, by name."""
@@ -133,13 +139,16 @@ class Trial:
         """Apply `nodes` to the trial's settings if it is a function, and otherwise return it unchanged."""
         return nodes(dict(self.settings)) if callable(nodes) and not isinstance(nodes, type) else nodes
 
-    def run(self, nodes: Nodes, world: Callable[..., World] | None = None, *, watch: bool = True) -> Run:
+    def run(
+        self, nodes: Nodes, world: Callable[..., World] | None = None, *, watch: bool = True, invariants: Any = ()
+    ) -> Run:
         """Run the trial.
 
         Args:
             nodes: A node class, a mapping from node names to classes, or a function from the settings to either.
             world: The class or function that creates the world, such as `Cluster`. The default is a simulation.
             watch: False to make the default simulation faster, by not recording changes to the nodes' attributes.
+            invariants: As for `first_failure`. They need a simulation. Their verdict is `run.invariant_result`.
 
         Returns:
             The run. If a handler raised an exception, the run's `error` describes it.
@@ -150,13 +159,18 @@ class Trial:
         """
         if world is not None and not callable(world):
             raise invalid("world", world, "Pass the class itself, such as Cluster.")
+        trial = self._checking(invariants_from(invariants))
         with tracing_whole_messages():  # A check cannot verify what the trace omits.
-            run = self.run_unchecked(self.validated(nodes), world, watch=watch)
+            run = trial.run_unchecked(self.validated(nodes), world, watch=watch)
         if run.shared_variables:
             raise Mistake(describe_sharing(run.shared_variables))
         if run.real_input:
             raise Mistake(run.real_input)
         return run
+
+    def _checking(self, invariants: "Invariants | None") -> Trial:
+        """Return a trial whose runs check these invariants."""
+        return self if invariants is self.invariants else replace(self, invariants=invariants)
 
     def validated(self, nodes: Nodes) -> Classes:
         """Return the result of `build`, or raise `Mistake` if the trial is not valid for these nodes."""
@@ -205,13 +219,20 @@ class Trial:
         probe = CrashSiteProbe(self.faults.steps)
         with deferring_unknown_names(), probe.installed(), make_world(nodes, self.n, seed=self.seed) as running:
             classes = classes_by_name(nodes, self.n)
-            if self.script is None:
+            monitor = self.invariants.attach(running) if self.invariants else None
+            error: NodeError | None
+            audits = tuple[Audit, ...]()
+            if monitor and monitor.violation is not None:  # The initial state violates an invariant.
+                error = _unreported_error(running) or InvariantViolated()
+            elif self.script is None:
                 error = self._execute(running, probe, classes)
-                audits = tuple[Audit, ...]()
             else:
                 error, audits = _play(self.script, running, probe)
             seconds = self.seconds
-            if error is None:
+            if isinstance(error, InvariantViolated):
+                error = None
+                seconds = running._engine.now()
+            elif error is None:
                 seconds = max(seconds, running._engine.now()) if self.settle else seconds + _injection_time(running)
             check_name = AttributeNames(classes.values()).check
             up = [node for node in running.nodes if running.condition(node) == "running"]
@@ -225,6 +246,7 @@ class Trial:
             return Run(
                 trace, history, states, error, types, seconds, classes, settings, probe.visits, audits,
                 shared_variables=shared, real_input=describe_real_input(reading),
+                invariant_result=monitor.result() if monitor else None,
             )  # fmt: skip
 
     def _execute(self, world: World, probe: CrashSiteProbe, classes: Mapping[str, type[Node]]) -> NodeError | None:
@@ -304,6 +326,16 @@ class Trial:
             f"<trial: {nodes}, seed {self.seed}, {self.seconds:g} s, "
             f"{self.operations} operations, {faults} fault{'' if faults == 1 else 's'}>"
         )
+
+
+def invariants_from(functions: Any, allow_exceptions: bool = False) -> "Invariants | None":
+    """Return the invariants in an `invariants=` argument, or None if there are none."""
+    if isinstance(functions, Collection) and not functions:
+        return None
+    from ds101.trials.invariants import Invariants  # It loads the model checker, which other trials do not need.
+
+    invariants = Invariants(functions, allow_exceptions)
+    return invariants if invariants.predicates else None
 
 
 def check_failing_trial(trial: object, nodes: Nodes) -> None:

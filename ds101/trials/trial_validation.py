@@ -11,7 +11,7 @@ from ds101.model.type_discovery import discover_types
 from ds101.trials.arguments import check_list, check_number, invalid
 from ds101.trials.fault_actions import Action, CrashAt, names_in
 from ds101.world.effects import interval
-from ds101.world.faults import ANY, ANY_NODE, CrashPoint, Drop, Link, Partition
+from ds101.world.faults import ANY, ANY_NODE, OR, CrashPoint, Drop, Link, Partition
 from ds101.world.name_validation import check_participants
 
 CLIENTS_REMEDY = 'Give each client a name and a list of calls, as in {"ada": [Call("n1", Get())]}.'
@@ -75,8 +75,9 @@ def check_names(action: Action, known: KnownNames, classes: Collection[type[Node
                     _check_type(effect.removeprefix("sending "), classes, timers=False)
 
 
-def _check_type(name: str, classes: Collection[type[Node]], *, timers: bool) -> None:
-    try:
-        type_name(name, (), timers=timers)
-    except Mistake:  # Finding the nodes' types is slow, and only the error message needs them.
-        type_name(name, discover_types(*classes), timers=timers)
+def _check_type(names: str, classes: Collection[type[Node]], *, timers: bool) -> None:
+    for name in names.split(OR):
+        try:
+            type_name(name, (), timers=timers)
+        except Mistake:  # Finding the nodes' types is slow, and only the error message needs them.
+            type_name(name, discover_types(*classes), timers=timers)

@@ -7,6 +7,7 @@ import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice, takewhile
+from typing import Any
 
 from ds101.checks.result import CheckResult
 from ds101.shrink import shrink_sequence
@@ -17,7 +18,7 @@ from ds101.trials.shrinking import reductions
 from ds101.trials.shrinking.reductions import DEFAULT_RULES, Part, ShrinkRules
 from ds101.trials.shrinking.shrink_budget import MAX_RUNS, OUT_OF_TIME, ShrinkBudget
 from ds101.trials.shrinking.truncation import truncate_at_violation
-from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial
+from ds101.trials.trial import Nodes, Run, Trial, check_failing_trial, invariants_from
 from ds101.verdict import Verdict
 
 SEEDS = 8  # The number of seeds to try for each smaller trial, in addition to its own.
@@ -194,7 +195,13 @@ class Shrinker:
 
 
 def shrink_trial(
-    trial: Trial, nodes: Nodes, check: Checks, most_runs: int = MAX_RUNS, *, allow_exceptions: bool = False
+    trial: Trial,
+    nodes: Nodes,
+    check: Checks | None = None,
+    most_runs: int = MAX_RUNS,
+    *,
+    invariants: Any = (),
+    allow_exceptions: bool = False,
 ) -> Trial:
     """Find a smaller trial with the same nodes that breaks the same rule of a check. A long search shows its progress.
 
@@ -203,6 +210,7 @@ def shrink_trial(
         nodes: A node class, or a mapping from node names to classes.
         check: A function of a `Run`, as for `first_failure`.
         most_runs: The maximum number of trials to run. The search also ends after 500,000 events in total.
+        invariants: Functions of a `View`, as for `first_failure`.
         allow_exceptions: Whether an error in a handler is left to the check, as for `first_failure`.
 
     Returns:
@@ -210,10 +218,11 @@ def shrink_trial(
     """
     check_failing_trial(trial, nodes)
     check_number("most_runs", most_runs, finite=False)
+    trial = trial._checking(invariants_from(invariants, allow_exceptions))
     with ShrinkBudget(runs=most_runs) as budget:
-        shrinker = Shrinker(trial, nodes, trial_check(check, allow_exceptions), budget)
+        shrinker = Shrinker(trial, nodes, trial_check(check, allow_exceptions, bool(trial.invariants)), budget)
         shrinker.remove_in_bulk()
         shrinker.remove_one_by_one()
     if budget.remark == OUT_OF_TIME:  # The other limits are the documented ones, and the same on every machine.
         warnings.warn(OUT_OF_TIME, stacklevel=2)
-    return shrinker.confirmed()
+    return shrinker.confirmed()._checking(None)
