@@ -555,13 +555,12 @@ check("lab00", Door)
 # | Survives a crash | No | Yes | A message that has left does, and a timer does not. |
 # | Keeps the order of a dict | Yes | Yes | Yes |
 # | Keeps the types | Yes | Yes | A value arrives as the type in its field's annotation, so a `Counter` in a `dict` field arrives as a `dict`. |
-# | Can be changed in place | Yes | No. Change a copy, and assign it to the key. | A change after sending or setting it has no effect. |
+# | Can be changed in place | Yes | A change is stored only when you assign the value to its key. | A change after sending or setting it has no effect. |
 # | Shares objects with the attributes | Yes | No | No |
 #
-# A list, dict or set that you read from storage is read-only, as are those nested in it and the default of
-# `self.storage.get`. It stays read-only when you assign it to an attribute. To get a copy that you can change, import
-# `copy` and write `self.votes = copy.deepcopy(self.storage.get("votes", {}))`. An instance of your own class comes back
-# as a fresh copy instead. Changing it raises no error, but storage gets the change only if you assign it to the key.
+# A read from storage returns a copy. If you change that copy, assign it back to its key or keep it in an attribute.
+# Otherwise, the change would be lost, so the node crashes with an error. The same applies to the default of
+# `self.storage.get`. For scratch work, import `copy` and change `copy.deepcopy(self.storage["votes"])` instead.
 #
 # Compare values with `==`. The operator `is` is reliable for `None` and enum members. Within the attributes, it also
 # works for mutable objects, and for global constants that are instances of `object` or of your own helper classes.

@@ -211,7 +211,7 @@ check_warm_up(WarmUpClient, WarmUpServer)
 # | `Read(card)`, `Charges(card, charges)` | To the server and back | A query for the number of times that a card has been charged, and its answer. |
 #
 # `self.storage` is a dictionary that survives crashes. Each assignment to a key is atomic, and it is durable when it
-# returns. Stored values cannot be modified in place, so assign a modified copy.
+# returns. A read returns a copy, so assign it back after a change.
 #
 # <details><summary>What every node can do</summary>
 #
@@ -376,8 +376,8 @@ check("lab02", Server, seed=seed, size=size)
 #
 # Keep two dictionaries, `charges` by card and `answers` by client, and store both under *one* key:
 # `self.storage["state"] = {"charges": ..., "answers": ...}`. In `start`, load them with
-# `self.storage.get("state", ...)` and copy them with `dict(...)`. You can store a `Reply` or `Cancelled` message
-# directly, and it already contains its sequence number.
+# `self.storage.get("state", ...)`. You can store a `Reply` or `Cancelled` message directly, and it already contains its
+# sequence number.
 # </details>
 
 # %% [markdown]

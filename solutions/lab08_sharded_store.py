@@ -68,7 +68,7 @@ paid_twice()
 # | `self.id`, `self.peers` | This node's address, and the addresses of all other nodes, including the controller. |
 # | `self.send(to, message)` | Send a message to a client or a node, which may be this one. It leaves when the handler returns. |
 # | `self.set_timer(timer, after=seconds)` | Call the timer's handler once, after a delay. |
-# | `self.storage` | A dictionary with string keys that survives crashes. Each assignment is atomic, and is durable when it returns. Stored values cannot be modified in place, so assign a modified copy. |
+# | `self.storage` | A dictionary with string keys that survives crashes. Each assignment is atomic, and is durable when it returns. A read returns a copy, so assign it back after a change. |
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
 # introductory lab (lab00), which say what a node may keep and how to keep its handlers deterministic.

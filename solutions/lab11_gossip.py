@@ -78,7 +78,7 @@ counted_twice()
 # | `@on(Message)`, `@on(Timer)` | Declares a handler, which is called as `handler(self, message, sender)` or `handler(self, timer)`. Its return value is ignored. |
 # | `self.id`, `self.peers` | This node's name, and the names of the other nodes. |
 # | `self.send(to, message)` | Sends a message to a node, or a reply to a client: `self.send(client, Done())`. |
-# | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. Stored values cannot be modified in place, so assign a modified copy. |
+# | `self.storage` | A dictionary that survives crashes. An assignment to a key is durable when it returns. A read returns a copy, so assign it back after a change. |
 # | `check("lab11", ...)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. |
 #
 # You may also define your own messages by subclassing `ds101.Message`, for example to exchange digests or deltas. The

@@ -4,6 +4,11 @@
 - messages.py          `Message` and `Timer`
 - storage.py           durable storage, which survives a crash
 - stable_text.py       the text of a value in traces and in the debugger
+- program.py           the classes behind the names in a trace, for reports
+- addresses.py         the addresses of clients' calls, as a property sees them
+- sent.py              `Sent`, an item of `view.sent` and `run.sent`
+- property_values.py   keeping one property from changing what another sees
+- adapted_events.py    the copies of events that the user's code gets from a trace
 - student_state.py     the attributes and storage keys that a student sees, without those of a lab
 - constants.py         the globals and class attributes that a node must not change
 - shared_attributes.py the rule that two attributes must not be the same container

@@ -6,6 +6,7 @@ Saving the change automatically would be as easy, but would hide a forgotten wri
 
 import copyreg
 import gc
+import marshal
 import pickle
 from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Container
@@ -50,17 +51,11 @@ class Loan:
 
     def accept_changes(self) -> None:
         """Compare the value with its present contents from now on."""
-        plain = dumps_if_plain(self.value)
-        self._dump: Callable[[Any], bytes] = dumps if plain is None else pickle.dumps
-        self._data = plain or self._current_data()
-
-    def _current_data(self) -> bytes:
-        try:
-            return self._dump(self.value)
-        except HandlerTimeout:
-            raise
-        except Exception:  # A default may be anything, and so may an item that the handler has added.
-            return b""
+        self._data = self._fingerprint = _pickled(self.value)
+        self._fingerprint_of = _pickled
+        if marshaled := _marshaled(self.value):
+            self._fingerprint = marshaled
+            self._fingerprint_of = _marshaled
 
     def is_held(self) -> bool:
         """Return whether the node still refers to the value itself. This takes constant time."""
@@ -68,15 +63,17 @@ class Loan:
 
     def is_in_use(self) -> bool:
         """Return whether the node still refers to the value, or to one of the parts that it had when it was lent."""
-        return self.is_held() or any(map(gt, map(getrefcount, self._parts), self._references))
+        if self.is_held():
+            return True
+        return bool(self._parts) and any(map(gt, map(getrefcount, self._parts), self._references))
 
     def is_like_new(self) -> bool:
         """Return whether no code could tell the value from a new copy: it is unchanged, and no part is in use."""
-        return self._current_data() == self._data and not self.is_in_use()
+        return self._fingerprint_of(self.value) == self._fingerprint and not self.is_in_use()
 
     def has_changed(self, kept: Container[int] = ()) -> bool:
         """Return whether the value has changed, other than within the objects whose `id` is in `kept`."""
-        if not self._data or self._current_data() == self._data:
+        if not self._data or self._fingerprint_of(self.value) == self._fingerprint:
             return False
         if not self.is_assigned:  # Otherwise, `self.storage["state"]["log"] = self.log` would pass.
             kept = {id(part) for part in (self.value, *self._parts) if id(part) in kept}
@@ -93,6 +90,24 @@ class Loan:
         )
         error.__ds101_places__ = [self.location]  # type: ignore[attr-defined]  # The traceback has no such line.
         return error
+
+
+def _pickled(value: Any) -> bytes:
+    """Return a value's pickle, or nothing if it has none. A default may be anything, and so may an added item."""
+    try:
+        return dumps_if_plain(value, user_classes=True) or dumps(value)
+    except HandlerTimeout:
+        raise
+    except Exception:
+        return b""
+
+
+def _marshaled(value: Any) -> bytes:
+    """Return the bytes of built-in data in a fraction of the time of `_pickled`, or nothing for any other value."""
+    try:
+        return marshal.dumps(value, 2)  # The output of later versions depends on reference counts.
+    except ValueError:
+        return b""
 
 
 def parts_of(value: Any) -> list[Any]:

@@ -224,7 +224,7 @@ def merges_decrements(example: Example) -> None:
 def keeps_counts(example: Example) -> None:
     """Keep the counts across a restart.
 
-    Write the state to `self.storage` before you reply with `Done`, and load a copy of it in `start`.
+    Write the state to `self.storage` before you reply with `Done`, and load it in `start`.
     """
     _isolate(example)
     _update(example, "n1", Count(100))
@@ -325,7 +325,7 @@ def lets_addition_win(example: Example) -> None:
 def keeps_basket(example: Example) -> None:
     """Keep the basket across a restart.
 
-    Write the state to `self.storage` before you reply with `Done`, and load a copy of it in `start`. Do not reuse a tag
+    Write the state to `self.storage` before you reply with `Done`, and load it in `start`. Do not reuse a tag
     after a restart.
     """
     _isolate(example)

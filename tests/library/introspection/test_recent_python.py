@@ -149,11 +149,12 @@ def test_the_model_checker_tells_the_orders_of_a_frozen_dict_apart_only_if_they_
     assert result.verdict is Verdict.BROKEN
 
 
-def test_a_list_inside_a_stored_frozen_dict_is_read_only():
+def test_a_lost_change_to_a_list_inside_a_stored_frozen_dict_is_refused():
     storage = Storage({}.__setitem__)
     storage["logs"] = frozendict(n1=[])
-    with pytest.raises(Mistake, match="can't be changed in place"):
-        storage["logs"]["n1"].append(1)
+    storage["logs"]["n1"].append(1)
+    with pytest.raises(Mistake, match="would be lost"):
+        storage.end_loans({})
 
 
 def test_a_field_holds_only_the_kind_of_dict_that_it_names():

@@ -1,4 +1,4 @@
-"""Storage: durable assignments, read-only reads, and the journal on disk."""
+"""Storage: durable assignments, reads that return copies, and the journal on disk."""
 
 import enum
 import os
@@ -98,12 +98,16 @@ def test_modifying_the_assigned_object_does_not_change_the_stored_value(storage)
         ([{"a": {1}}], lambda stored: stored[0]["a"].add(2)),
     ],
 )
-def test_a_value_that_was_read_cannot_be_changed_in_place(storage, value, change):
+def test_a_change_in_place_is_refused_after_the_handler(storage, value, change):
     storage["key"] = value
+    change(storage["key"])
+    assert storage["key"] == value
     with pytest.raises(Mistake) as raised:
-        change(storage["key"])
+        storage.end_loans({})
     assert str(raised.value) == (
-        "self.storage['key'] can't be changed in place. Modify a copy, and assign it to the key."
+        "A change to the value from self.storage['key'] would be lost. A read returns a copy, so assign it back after "
+        "the change, as in `self.storage['key'] = value`. "
+        "If the change is only scratch work, wrap the read in `copy.deepcopy(...)`."
     )
     assert storage["key"] == value
 
@@ -138,18 +142,18 @@ def test_modifying_an_object_that_was_read_does_not_change_the_stored_one(storag
     ):
         try:
             change()
-        except AttributeError, Mistake:
+        except AttributeError:
             continue
     assert storage["key"] == value
 
 
-def test_a_default_cannot_be_changed_in_place_either(storage):
+def test_a_change_to_a_default_is_refused_too(storage):
     assert storage.get("term") is None
     assert storage.get("term", 0) == 0
-    with pytest.raises(Mistake, match=r"self\.storage\['log'\] can't be changed"):
-        storage.get("log", []).append(1)
-    with pytest.raises(Mistake, match=r"self\.storage\['log'\] can't be changed"):
-        storage.setdefault("log", []).append(1)
+    for read in storage.get, storage.setdefault:
+        read("log", []).append(1)
+        with pytest.raises(Mistake, match=r"self\.storage\['log'\] would be lost"):
+            storage.end_loans({})
 
 
 def test_storage_is_a_mapping_with_string_keys(storage, saved):

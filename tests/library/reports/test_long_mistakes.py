@@ -8,16 +8,16 @@ from ds101.reports.card.composition import card_of, step_card
 
 
 class Server(Node):
-    def start(self):
-        self.charges = self.storage.get("charges", {})
-
     @on(Request, Cancel, Read)
     def execute(self, request, sender):
-        self.charges["ada"] = 1
+        charges = self.storage.get("charges", {})
+        charges["ada"] = 1
 
 
-def test_the_headline_is_one_sentence_and_the_detail_has_the_line_to_change():
+def test_the_headline_is_one_sentence_and_the_detail_has_the_remedies():
     report = judge("lab02", Server, only="request deduplication", worlds=frozenset({"orders"}))
     for card in (card_of(report), step_card(LAB, climb(LAB, LAB.ladders[0], report.parts))):
-        assert card.headline.endswith("self.charges holds a value that can't be changed in place.")
-        assert 'in start:  self.charges = self.storage.get("charges", {})' in card.detail
+        assert card.headline.endswith("A change to the value from self.storage['charges'] would be lost.")
+        assert "assign it back" in card.detail
+        assert "copy.deepcopy" in card.detail
+        assert 'charges = self.storage.get("charges", {})' in repr(card)

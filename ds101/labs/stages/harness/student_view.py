@@ -56,6 +56,7 @@ def as_student_sees(shown: Trace, lab: str, classes: NodeClasses) -> Trace:
     # A list of steps takes some events from the whole run, so that must be converted too.
     whole = relabeled(shown.whole, labels)
     whole = Trace(_visible_events(whole, classes), whole.nodes, whole.cut, timed=whole.timed)
+    whole.program = shown.whole.program
     return whole.with_events(_visible_events(relabeled(shown, labels), classes), shown.nodes, in_order=False)
 
 
