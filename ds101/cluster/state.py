@@ -87,7 +87,7 @@ class ClusterState(RealTimeWaits):
     def message_dropped(self, type_name: str, src: str, dst: str) -> None:
         """Count a dropped message against its `Drop` fault, so that a restarted node does not drop too many."""
         for name, fault in self.active_faults.items():
-            if isinstance(fault, Drop) and fault.type == type_name and fault.applies_to(src, dst):
+            if isinstance(fault, Drop) and fault.is_for(type_name) and fault.applies_to(src, dst):
                 if fault.times > 1:
                     self.active_faults[name] = msgspec.structs.replace(fault, times=fault.times - 1)
                 else:

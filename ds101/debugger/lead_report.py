@@ -132,7 +132,7 @@ def _changes(changes: Mapping[str, Change]) -> list[str]:
 def _sent(recording: Recording, step: Step) -> list[str]:
     """Describe the messages that a step sent. A broadcast takes one entry."""
     events = (send.event for send in step.sends)
-    decoded = recording.program.decoded_fields
+    decoded = recording.trace.whole.program.decoded_fields
     return [
         f"{_message(name, decoded(name, body))} to {_short(', '.join(recording.naming(event.dst) for event in copies))}"
         for (name, body), copies in groupby(events, attrgetter("type", "body"))

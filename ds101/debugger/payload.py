@@ -231,7 +231,7 @@ class _Encoder:
         for fate in run.fates.get(send.id, ()):
             if fate.kind == "deliver" and (step := run.stops[run.stop_of[fate.id]].step):
                 return step.trigger
-        return call_text(send.type, run.recording.program.decoded_fields(send.type, send.body))
+        return call_text(send.type, run.recording.trace.whole.program.decoded_fields(send.type, send.body))
 
     def _function(self, function: Function) -> dict[str, Any]:
         lines = self._run.recording.sources[function.file].lines[function.first - 1 : function.last]

@@ -18,7 +18,6 @@ from ds101.draw.addresses import Naming, naming_for
 from ds101.errors import Ds101Error, Mistake
 from ds101.event import number_steps
 from ds101.introspection.source_location import cell_of
-from ds101.model.program import Program
 from ds101.model.stable_text import stable_repr
 from ds101.model.student_state import shown_attributes, shown_storage
 from ds101.output.capture import capturing, current_sink, diverted_to, forget_warnings
@@ -118,11 +117,6 @@ class Recording:
     def own_nodes(self) -> frozenset[str]:
         """The nodes that ran the user's code. In a lab, the other nodes belong to the harness."""
         return frozenset(step.event.node for step in self.steps if step.lines)
-
-    @property
-    def program(self) -> Program:
-        """The classes of the run's messages and nodes."""
-        return getattr(self.trace.whole, "program", Program())
 
     @cached_property
     def naming(self) -> Naming:

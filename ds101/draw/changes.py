@@ -21,6 +21,7 @@ MAX_PATHS = 2  # The number of changed parts of one value that are named.
 ALSO_STORED = " (stored)"
 COMPOUND = re.compile(r"(?P<name>[\w.<>]*)(?P<bracket>[(\[{])(?P<parts>.*)[)\]}]")
 TOKEN = re.compile(r"""'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|[][(){}<>=]|, |: """)
+ENUM_MEMBER = re.compile(r"<(\w+\.\w+): [^<>]*>")
 SKIPPED = re.compile(r"…(?:([\d,]+) items?)?")  # The trace has this in place of the unchanged part of a large value.
 
 
@@ -56,6 +57,7 @@ def changed(name: str, old: str, new: str, length: int = MAX_VALUE_LENGTH) -> st
     For a collection that grew or shrank, show only the added or removed items, unless it is tiny. For a long value,
     show only the part that differs. Each value is truncated to `length` characters.
     """
+    old, new = (ENUM_MEMBER.sub(r"\1", text) for text in (old, new))
     if name.startswith(STORED) and MISSING in (old, new):
         return f"del {name}" if new == MISSING else f"{name} → {truncate(plain(new), 2 * length)}"
     for smaller, larger, action in ((old, new, "added"), (new, old, "removed")):
@@ -92,7 +94,7 @@ def _extra_items(smaller: str, larger: str) -> str:
 def _items(text: str) -> dict[str, str]:
     """Split the repr of a dict, a sequence or an object into its parts, keyed by subscript or attribute.
 
-    `ast` cannot do this, because the text of a part need not be Python, as in `<Status.DEAD: 1>`.
+    `ast` cannot do this, because the text of a part need not be Python, as in `[…300 items, 7]`.
     """
     whole = COMPOUND.fullmatch(text) if len(text) <= MAX_PARSED else None
     if whole is None:

@@ -60,6 +60,7 @@ SAVED_COUNTEREXAMPLES = [path for release in RELEASES for path in sorted(release
 RECOVERY = "n1        ✗ crashed: SIGKILL during Request; restarts   charges {} → {'A': 1}"
 CORRECTED_STEPS = {f"{RECOVERY}   ← forgotten": RECOVERY}
 MISSING_END = re.compile(r" +\((send not in trace|delivery not in trace|still on its way)\)|, send not in trace")
+CALL_NUMBER = re.compile(r"(?<=\w)\.\d+(?= → n\d)|(?<= → [a-z]\d)\.\d+")  # Earlier releases named only the client.
 # Earlier releases showed these attributes of the harness nodes in lab04, lab05 and lab09.
 HARNESS_CHANGES = re.compile(r" (n\d: )?(queue|shown|waiting|requests)\b.*")
 GROWTH = re.compile(r" (gains|loses) .*")  # A change to a collection has a new format, so the row is cut there.
@@ -90,7 +91,7 @@ def without_storage(trace: Trace) -> Trace:
 def events_in(steps: Iterable[str]) -> list[str]:
     """Return the rows that describe events, without their alignment and without what depends on the abridgment."""
     events = (step for step in steps if not step.startswith(("…", "↻")) and "(arrives later)" not in step)
-    return [" ".join(MISSING_END.sub("", event).split()) for event in events]
+    return [" ".join(CALL_NUMBER.sub("", MISSING_END.sub("", event)).split()) for event in events]
 
 
 def is_same_row(first: str, second: str) -> bool:
@@ -200,7 +201,8 @@ def test_a_saved_trace_loads_with_the_same_digest_and_text(release, runtime):
 @for_each()
 def test_a_seed_still_produces_the_same_run(release):
     trace = run(Simulation(Adder, n=3, seed=4))
-    assert f"{trace.digest()}\n{trace.text()}\n" == (release / "simulation.txt").read_text(encoding="utf-8")
+    text = Trace(trace, trace.nodes).text()  # Like a loaded trace, this one does not know the types of the fields.
+    assert f"{trace.digest()}\n{text}\n" == (release / "simulation.txt").read_text(encoding="utf-8")
 
 
 @pytest.mark.in_make_test(NEWEST)

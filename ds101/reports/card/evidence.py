@@ -283,7 +283,7 @@ def _pictured(
     if trace is not None:
         run = Trace(trace.events, trace.nodes, trace.cut, timed=trace.timed)  # `trace.whole` may have internal names.
         run.has_lane_order = trace.has_lane_order
-        run.program = getattr(trace.whole, "program", None)
+        run.program = trace.whole.program
         circled, wrong = (focus.step.event.id, focus.wrong) if focus else ("", "")
         about = [event.id for event in events_about(run, result.about, result.evidence)]
         if drawn := sketch(

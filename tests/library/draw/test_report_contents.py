@@ -161,7 +161,7 @@ def test_many_changes_displace_no_write_and_a_large_value_shows_its_changed_part
 @pytest.mark.parametrize(
     ("change", "expected"),
     [
-        ({"c": Job(0, Status.DEAD)}, "table.jobs['c'].status <Status.ALIVE: 1> → <Status.DEAD: 2>"),
+        ({"c": Job(0, Status.DEAD)}, "table.jobs['c'].status Status.ALIVE → Status.DEAD"),
         ({"b": Job(1), "c": Job(2)}, "table.jobs['b'].tries 0 → 1, table.jobs['c'].tries 0 → 2"),
         ({"c": Job(1), "d": 5}, "table.jobs['c'].tries 0 → 1, table.jobs['d'] – → 5"),
         ({"x: <(": 5}, "table.jobs: added 'x: <(': 5"),

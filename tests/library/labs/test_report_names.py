@@ -57,7 +57,9 @@ def unknown_names(lab, case):
     events = (*result.trace, *result.trace.whole, *recording.trace)
     shown = (words_in(text) & lab_names(lab)) - HEADINGS
     shown |= {event.type for event in events if re.fullmatch(r"[A-Z]\w+", event.type)} - {"Message"}
-    shown |= {name for event in events if event.kind == "change" for name in event.body}
+    changed = {name for event in events if event.kind == "change" for name in event.body}
+    keys = {name.removeprefix("storage['").removesuffix("']") for name in changed if not name.isidentifier()}
+    shown |= {name for name in changed | keys if name.isidentifier()}  # Any other key is computed from data.
     shown |= {name for step in recording.steps for name in (*step.attributes, *step.storage) if name.isidentifier()}
     (notebook,) = (ROOT / "solutions").glob(f"{lab}_*.py")
     sources = (line for source in recording.sources.values() for line in source.lines)

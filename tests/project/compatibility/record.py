@@ -376,7 +376,7 @@ def record(folder: Path) -> None:
     for name, make_world in RUNTIMES.items():
         trace = run(make_world(Adder))
         trace.save(folder / f"{name}.json")
-        save(f"{name}.txt", [trace.digest(), trace.text()])
+        save(f"{name}.txt", [trace.digest(), Trace(trace, trace.nodes, trace.cut).text()])
     gradebook(folder)
     instructor_files(folder)
     solved_notebook(folder)
