@@ -117,7 +117,7 @@ class Monitor:
                 # The invariant may not expect a crash, and its own failure would hide the cause.
                 self._doubt = FAILED_HANDLER
         self._checked = record.count
-        if self._doubt == FAILED_HANDLER:
+        if self._doubt == FAILED_HANDLER or self.violation is not None:
             return
         for predicate in self._invariants.predicates:
             reads = self._reads.get(predicate)

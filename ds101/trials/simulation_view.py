@@ -184,7 +184,7 @@ class Stored(Mapping[str, Any]):
         table = self.table()
         if key not in table:
             self.seen.update(table)  # They show at the end of the search whether the key is misspelled.
-            return None
+            return b"" if key in self._view._clients else None  # A new client's addresses may match the key.
         return self._bytes_of(key, table[key])
 
     def _bytes_of(self, key: str, value: Any) -> bytes:
