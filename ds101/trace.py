@@ -119,14 +119,16 @@ class Trace(Sequence[Event]):
         return len(self._events if self._shared is None else self._shared[1])
 
     def __getitem__(self, index: Any) -> Any:
-        if is_called_by_user():
-            return self._adapted_events[index]
+        is_adapted = is_called_by_user() and current_mode().adapts_queries
         if self._shared is None:
-            return self._events[index]
+            return (self._adapted_events if is_adapted else self._events)[index]
         shared, positions = self._shared
-        if isinstance(index, slice):
-            return tuple(shared[position] for position in positions[index])
-        return shared[positions[index]]
+
+        def event_at(position: int) -> Event:
+            event = shared[position]
+            return adapted(event, self.known.clients, self.program.types) if is_adapted else event
+
+        return tuple(map(event_at, positions[index])) if isinstance(index, slice) else event_at(positions[index])
 
     def __getstate__(self) -> dict[str, Any]:
         state = {**vars(self), "events": self._events, "_shared": None, "_whole": None}

@@ -42,18 +42,19 @@ class MessageCarrier:
     def _messages(self) -> tuple[Any, ...]:
         raise NotImplementedError
 
+    def _classes(self) -> tuple[type, ...]:
+        return tuple(filter(is_message_or_class, map(type, self._messages())))
+
     def _carries(self, wanted: Any) -> bool:
         """Return whether the record has this message, or one of this class."""
         if isinstance(wanted, type):
-            return any(isinstance(message, wanted) for message in self._messages())
-        return wanted in self._messages()
+            return any(issubclass(cls, wanted) for cls in self._classes())
+        return type(wanted) in self._classes() and wanted in self._messages()
 
     @property  # type: ignore[misc]  # `isinstance` and `match` consult this if the real class does not match.
     def __class__(self) -> Any:
-        if not is_called_by_user():
-            return type(self)
-        classes = filter(is_message_or_class, map(type, self._messages()))
-        return _subclass_of_all(type(self), *classes)
+        kind: Any = type(self)
+        return _subclass_of_all(kind, *self._classes()) if is_called_by_user() else kind
 
     def __getattr__(self, name: str) -> Any:
         if not name.startswith("_") and is_called_by_user():
@@ -76,7 +77,7 @@ class _Unannounced:
 
 
 @lru_cache(256)
-def _subclass_of_all(*classes: type) -> type:
+def _subclass_of_all(*classes: Any) -> type:
     """Return a class that `issubclass` accepts for all of these. Real bases would list it among their subclasses."""
     ancestors = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base is not object)
 

@@ -3,18 +3,20 @@
 The library itself reads the plain events, which are faster, and in which a call's address differs from its client.
 """
 
+import re
 from collections.abc import Collection, Mapping
 from dataclasses import fields
 from operator import attrgetter
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.event import NOT_KEPT, Event
+from ds101.event import Event
 from ds101.introspection.message_carrier import MessageCarrier, is_message_or_class
 from ds101.model.addresses import address_of, with_addresses
 from ds101.model.field_codecs import DecodeError
 from ds101.model.messages import Message, Timer, decode_body, with_subclasses
 
+_END_OF_ADDRESS = re.compile(r"\.\d+'")
 _values_of = attrgetter(*(field.name for field in fields(Event)))
 
 
@@ -54,16 +56,20 @@ class AdaptedEvent(MessageCarrier, Event):
 
     __slots__ = ()
 
+    def _classes(self) -> tuple[type, ...]:
+        cls = self.type.named_class if isinstance(self.type, TypeName) else None
+        return (cls,) if cls else ()
+
     def _messages(self) -> tuple[Any, ...]:
-        name = self.type
-        if not isinstance(name, TypeName) or (cls := name.named_class) is None:
-            return ()
-        if NOT_KEPT in self.body:
-            raise Mistake(f"The trace omits the fields of this {name}, because it is long. Compare `event.type`.")
+        name: Any = self.type
+        body = copy_of_json(self.body)
         try:
-            return (with_addresses(decode_body(cls, copy_of_json(self.body)), name.clients),)
-        except DecodeError:  # The event names a type without carrying a value of it.
-            return ()
+            return tuple(with_addresses(decode_body(cls, body), name.clients) for cls in self._classes())
+        except DecodeError:
+            raise Mistake(
+                f"This {self.kind!r} event does not record the fields of its {name}. Use the 'send' event of a message "
+                "that is not too long for the trace, or compare `event.type`."
+            ) from None
 
     def __eq__(self, other: Any) -> bool:
         if is_message_or_class(other):
@@ -89,7 +95,9 @@ def adapted(event: Event, clients: Collection[str], types: Mapping[str, type]) -
         name.clients = clients
     src = address_of(event.src, clients)
     dst = address_of(event.dst, clients)
-    body = with_addresses(copy_of_json(event.body), clients)
+    body = copy_of_json(event.body)
+    if _END_OF_ADDRESS.search(repr(body)):  # This is much faster than searching the body itself.
+        body = with_addresses(body, clients)
     return AdaptedEvent(
         event.id, event.kind, event.at, event.node, event.clock, event.cause, src, dst, name, body, event.detail
     )

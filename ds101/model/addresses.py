@@ -15,17 +15,18 @@ import pickle
 import re
 import sys
 from collections import Counter, OrderedDict, defaultdict
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, KeysView, Mapping
 from functools import cache, lru_cache
 from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from ds101.errors import Mistake
 from ds101.introspection.bytecode import constants_in, instructions_of
-from ds101.introspection.state import contents_of, sentinel
+from ds101.introspection.state import contents_of, frozendict, sentinel
+from ds101.model.frozen import ReorderableFrozendict
 
 _CALL = re.compile(r"([^.]+)\.\d+")
-_TABLES = (dict, defaultdict, Counter, OrderedDict, set, frozenset)
+_TABLES = (dict, defaultdict, Counter, OrderedDict, frozendict, set, frozenset)
 _SET_OPERATIONS = (
     "__eq__", "__ne__", "__le__", "__lt__", "__ge__", "__gt__", "__and__", "__rand__", "__sub__", "__rsub__",
     "issubset", "issuperset", "isdisjoint", "intersection", "difference",
@@ -91,7 +92,7 @@ def searched_by_equality(base: Any) -> Any:
     """Return a subclass of a set or dict class that finds an address by either of its names."""
 
     def matches(table: Any, key: Any) -> list[Any]:
-        return [key] if type(key) is Address else [held for held in base.__iter__(table) if held == key] or [key]
+        return [key] if type(key) is Address else [held for held in table if held == key] or [key]
 
     def only_match(table: Any, key: Any) -> Any:
         match, *others = matches(table, key)
@@ -100,17 +101,27 @@ def searched_by_equality(base: Any) -> Any:
         return match
 
     def with_keys(table: Any, other: Any) -> Any:
-        if isinstance(table, dict):
-            return {only_match(table, key): other[key] for key in other} if isinstance(other, dict) else other
         if isinstance(other, set | frozenset | list | tuple):
             return type(other)(match for key in other for match in matches(table, key))
         return other
 
+    def has_same_items(table: Any, other: Any) -> Any:
+        if not isinstance(other, Mapping):
+            return NotImplemented
+        items = {only_match(table, key): other[key] for key in other}
+        if base in (Counter, OrderedDict) and isinstance(other, base):  # These have their own rules.
+            return base.__eq__(table, base(items))
+        return dict(table.items()) == items
+
     def translating(name: str, translate: Callable[[Any, Any], Any]) -> Callable[..., Any]:
         return lambda table, first, *rest: getattr(base, name)(table, translate(table, first), *rest)
 
-    members: dict[str, Any] = {name: translating(name, with_keys) for name in _SET_OPERATIONS if hasattr(base, name)}
-    members |= {name: translating(name, only_match) for name in ("__getitem__", "get") if hasattr(base, name)}
+    members: dict[str, Any]
+    if issubclass(base, set | frozenset):
+        members = {name: translating(name, with_keys) for name in _SET_OPERATIONS}
+    else:
+        members = {name: translating(name, only_match) for name in ("__getitem__", "get")}
+        members |= {"__eq__": has_same_items, "__ne__": object.__ne__, "keys": lambda table: KeysView(table)}
     members["__contains__"] = translating("__contains__", lambda table, key: matches(table, key)[0])
     members["__hash__"] = base.__hash__
     return type(base.__name__, (base,), members)
@@ -122,18 +133,21 @@ def address_of(text: str, clients: Collection[str]) -> str:
     return Address(text) if match and match[1] in clients else text
 
 
+def _has_address(value: Any, clients: Collection[str]) -> bool:
+    for part in contents_of(value):
+        if type(part) is str and "." in part and address_of(part, clients) is not part:
+            return True
+        if isinstance(part, set | frozenset) and _has_address(list(part), clients):
+            return True
+    return False
+
+
 def with_addresses(value: Any, clients: Collection[str], is_shared: Callable[[Any], bool] | None = None) -> Any:
     """Return a value, or else a copy in which each address of these clients is an `Address`, at any depth.
 
     `is_shared` selects the objects that must keep their identity, such as the sentinels of a search.
     """
-
-    def has_address(part: Any) -> bool:
-        members = (item for inner in contents_of(part) for item in (inner if isinstance(inner, _TABLES) else [inner]))
-        texts = (text for member in members for text in contents_of(member) if type(text) is str)
-        return any(address_of(text, clients) is not text for text in texts)
-
-    if not clients or not has_address(value):
+    if not clients or not _has_address(value, clients):
         return value
     kept: list[Any] = []
     tables: dict[int, tuple[Any, Any]] = {}  # The original is kept too, so that its ID is not used again.
@@ -141,11 +155,13 @@ def with_addresses(value: Any, clients: Collection[str], is_shared: Callable[[An
     def substitute(part: Any) -> Any:
         """Return the index of an object in `kept`, a table to copy instead of this part, or None to copy the part."""
         kind = type(part)
-        if kind in _TABLES and has_address(list(part)):
+        if kind in _TABLES and _has_address(list(part), clients):
             factory = [part.default_factory] if kind is defaultdict else []
             return tables.setdefault(id(part), (part, searched_by_equality(kind)(*factory, part)))[1]
         if kind is str and (address := address_of(part, clients)) is not part:
             kept.append(address)
+        elif kind is ReorderableFrozendict:  # Pickling would fix its order.
+            kept.append(searched_by_equality(kind)(with_addresses(part.order, clients, is_shared)))
         elif kind in (object, sentinel, FunctionType) or issubclass(kind, type) or (is_shared and is_shared(part)):
             kept.append(part)
         else:
@@ -155,8 +171,8 @@ def with_addresses(value: Any, clients: Collection[str], is_shared: Callable[[An
     # Unlike `deepcopy`, `pickle` lets us replace each string, in an object of any class.
     file = io.BytesIO()
     pickler = pickle.Pickler(file)
-    pickler.persistent_id = substitute  # type: ignore[method-assign, assignment]
+    pickler.persistent_id = substitute  # type: ignore[method-assign]
     pickler.dump(value)
     unpickler = pickle.Unpickler(io.BytesIO(file.getvalue()))
-    unpickler.persistent_load = lambda key: kept[int(key)] if type(key) is str else key  # type: ignore[method-assign, assignment]
+    unpickler.persistent_load = lambda key: kept[int(key)] if type(key) is str else key  # type: ignore[method-assign]
     return unpickler.load()

@@ -24,7 +24,6 @@ from ds101.model.mode import current_mode
 NODE = "node"
 CLIENT = "client"
 PARTICIPANT = "node or client"
-EXACT_TYPE = "exact type"  # The role of a class in a query, which does not match its subclasses.
 ATTRIBUTE = "node attribute"
 MIN_SIMILARITY = 0.75  # This is the similarity of a four-letter name with two letters swapped.
 _deferred: ContextVar[set[tuple[str, Any]] | None] = ContextVar("deferred", default=None)
@@ -40,15 +39,14 @@ def unknown_name(category: str, name: object, known: Iterable[str]) -> Mistake:
 class KnownNames:
     """The names that are valid in a run, whether or not they have appeared in it yet.
 
-    If `complete` is false, other nodes and clients may exist too, so their names are not checked. `occurred` holds
-    the types that have events in the whole run, and `attributes` the node attributes that the run records.
+    If `complete` is false, other nodes and clients may exist too, so their names are not checked. `attributes` holds
+    the node attributes that the run records.
     """
 
     nodes: tuple[str, ...] = ()
     clients: tuple[str, ...] = ()
     types: tuple[str, ...] = ()
     complete: bool = True
-    occurred: tuple[str, ...] = ()
     attributes: tuple[str, ...] = ()
 
     def check(self, role: str, name: str) -> None:
@@ -64,18 +62,6 @@ class KnownNames:
         """Check a name only if it resembles a known one. Any other name may be a client that was never needed."""
         if names_are_deferred() or get_close_matches(name, (*self.nodes, *self.clients), cutoff=0.6):
             self.check(PARTICIPANT, name)
-
-    def check_exact_type(self, kind: object) -> None:
-        """Raise `Mistake` for a class of which only subclasses have occurred, because they do not match it."""
-        if not isinstance(kind, type) or kind.__name__ in self.occurred:
-            return
-        if (deferred := _deferred.get()) is not None:  # Another run may have the class itself.
-            deferred.add((EXACT_TYPE, kind))
-        elif subclasses := [cls.__name__ for cls in with_subclasses(kind) if cls.__name__ in self.occurred]:
-            raise Mistake(
-                f"{kind.__name__} matches nothing, because subclasses do not match their base class. "
-                f"Use {listed(dict.fromkeys(subclasses))} instead."
-            )
 
     def check_attributes(self, names: Collection[str]) -> None:
         """Raise `Mistake` for misspelled names, or if none is recorded. The others may just not have been assigned."""
@@ -112,7 +98,7 @@ def names_are_deferred() -> bool:
 
 @contextmanager
 def deferring_unknown_names() -> Iterator[set[tuple[str, Any]]]:
-    """Collect the roles and names of unknown nodes, clients and types instead of raising an error.
+    """Collect the roles and names of unknown nodes, clients and attributes instead of raising an error.
 
     A random or shrunken trial may lack a node or client that its check legitimately refers to.
     """
@@ -154,9 +140,9 @@ def type_names(kind: Any, known: Collection[str], *, timers: bool = True) -> fro
     name = type_name(kind, known, timers=timers)
     if not current_mode().adapts_queries:
         return frozenset({name})
-    classes = {cls.__name__: cls for cls in with_subclasses(kind)} if isinstance(kind, type) else {}
-    if isinstance(known, Mapping):
-        classes.update(known)
+    registered = dict(known) if isinstance(known, Mapping) else {}
+    root = kind if isinstance(kind, type) else registered.get(name)
+    classes = {cls.__name__: cls for cls in (with_subclasses(root) if root else ())} | registered
     # Names are compared because a rerun cell defines its classes again.
     subclasses = (other for other, cls in classes.items() if name in (base.__name__ for base in cls.__mro__))
     return frozenset({name, *subclasses})

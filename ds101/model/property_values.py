@@ -43,7 +43,9 @@ class PropertyValues:
     """
 
     def __init__(self, reducers: Mapping[type, Callable[[Any], Any]] | None = None) -> None:
-        self._reducers = {**copyreg.dispatch_table, **(reducers or {})}
+        self._file = io.BytesIO()
+        self._pickler = _Pickler(self._file)  # Creating one takes longer than pickling a small value.
+        self._pickler.dispatch_table = {**copyreg.dispatch_table, **(reducers or {})}
         self._entries: dict[Hashable, tuple[Any, list[Any], object]] = {}  # A value, its mutable parts and their bytes.
         self._lent: set[Hashable] = set()
         self._compares = current_mode().adapts_queries
@@ -71,14 +73,15 @@ class PropertyValues:
         return has_changed
 
     def _bytes_of(self, value: Any) -> object:
-        file = io.BytesIO()
-        pickler = _Pickler(file)
-        pickler.dispatch_table = self._reducers
+        self._file.seek(0)
+        self._file.truncate()
         try:
-            pickler.dump(value)
+            self._pickler.dump(value)
         except Exception:
             return object()  # This equals nothing, so the value counts as changed.
-        return file.getvalue()
+        finally:
+            self._pickler.clear_memo()
+        return self._file.getvalue()
 
 
 def _parts_of(value: Any) -> Any:

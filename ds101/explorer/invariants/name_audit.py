@@ -15,6 +15,8 @@ from ds101.model.messages import Message
 from ds101.model.node import Node
 
 TypeNames = frozenset[str] | None  # None stands for all types.
+MIN_AFFIX = 3  # A shorter part of a key resembles too many others.
+_NUMBER = re.compile(r"\d+")
 
 
 class NameAudit:
@@ -38,7 +40,7 @@ class NameAudit:
 
     def message_type(self, kind: Any, field_names: Collection[str]) -> TypeNames:
         """Check the arguments of `View.sent`, and return the names of the types that match."""
-        query = (kind if isinstance(kind, str | type | None) else repr(kind), len(self.types), *field_names)
+        query = (kind if isinstance(kind, str | type | None) else repr(kind), *field_names)
         if query not in self._queries:
             if kind in (None, Message):
                 check_field_names(field_names, [cls for cls in self.types.values() if issubclass(cls, Message)])
@@ -84,16 +86,18 @@ def _is_misspelled(key: str, stored: set[str], strings: set[str]) -> bool:
 
     "entry 3" and "vote bob" may just not be written yet, next to "entry 2" and "vote ada", but "entyr 3" never will be.
     """
-    fixed = {text for text in strings if text in stored}
-    prefixes = {text for text in strings if text and any(other.startswith(text) for other in stored - fixed)}
-    if any(key.startswith(prefix) for prefix in prefixes):
+    if _NUMBER.sub("0", key) in {_NUMBER.sub("0", other) for other in stored}:
         return False
-    # A constant in the code may also be only the end of a computed key, as in f"{name} term".
-    if any(key.endswith(text) and other.endswith(text) for text in strings if text for other in stored - fixed):
+    computed = stored - strings
+    prefixes = {max(filter(other.startswith, strings), key=len, default="") for other in computed} - {""}
+    suffixes = {max(filter(other.endswith, strings), key=len, default="") for other in computed} - {""}
+    unused = {text for text in strings - stored if len(text) >= MIN_AFFIX}  # These may begin keys of longer runs.
+    if key.startswith((*prefixes, *unused)) or key.endswith(tuple(suffixes)):
         return False
-    if _resembles(key, fixed):
+    whole_words = {other for other in stored if other in strings or other.isalpha()}
+    if _resembles(key, whole_words):
         return True
-    return any(_resembles(key[: len(prefix)], [prefix]) for prefix in prefixes if re.search(r"\w{3}", prefix))
+    return any(_resembles(key[: len(prefix)], [prefix]) for prefix in prefixes if len(prefix) >= MIN_AFFIX)
 
 
 def _resembles(text: str, others: Iterable[str]) -> bool:

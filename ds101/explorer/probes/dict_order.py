@@ -60,7 +60,10 @@ def watch_dicts(values: dict[str, Any], used: Dicts) -> Dicts:
             return type(value)(map(watched, value))
         if type(value) is not dict:
             return value
-        copy = WatchedDict({key: watched(item) for key, item in value.items()})
+        items = {key: watched(item) for key, item in value.items()}
+        if len(items) < 2:
+            return items
+        copy = WatchedDict(items)
         copy.used = {}  # The search below is not a use.
         return copy
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from ds101 import Call, Message, Node, Timer, on
-from ds101.errors import Mistake
 from ds101.model.mode import LAB_MODE
 from ds101.trials import Counterexample, System, Trial, first_failure, shrink_trial
 from ds101.trials.fault_types import CRASH_FOREVER
@@ -49,9 +48,8 @@ def calling(request):
         [lambda run: True, lambda run: not run.sent(Answer)],
     ],
 )
-def test_a_class_of_which_only_subclasses_are_sent_is_refused(check):
-    with pytest.raises(Mistake, match="Use Refusal instead"):
-        first_failure(Server, check, [calling(Go(refuse=True))])
+def test_a_class_matches_its_subclasses(check):
+    assert first_failure(Server, check, [calling(Go(refuse=True))]).verdict.value == "broken"
 
 
 def test_a_base_class_need_not_be_sent_in_every_trial():
@@ -59,10 +57,9 @@ def test_a_base_class_need_not_be_sent_in_every_trial():
     assert first_failure(Server, lambda run: len(list(run.sent(Answer))) <= 1, trials)
 
 
-def test_a_single_run_refuses_such_a_class_except_in_a_lab():
+def test_a_single_run_matches_subclasses_except_in_a_lab():
     run = calling(Go(refuse=True)).run(Server)
-    with pytest.raises(Mistake, match="Use Refusal instead"):
-        run.sent(Answer)
+    assert [item.body for item in run.sent(Answer)] == [Refusal()]
     with LAB_MODE.applied():
         assert not run.sent(Answer)
 

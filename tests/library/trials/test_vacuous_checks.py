@@ -61,12 +61,10 @@ def test_a_value_that_differs_from_a_field_only_in_its_type_is_refused(engine, f
 
 
 @pytest.mark.parametrize("engine", [in_trials, in_a_search])
-def test_comparing_a_sent_message_with_its_body_is_refused(engine):
+def test_a_sent_message_equals_its_body(engine):
     report = Report(Status.DONE, Color.RED, (("a", 1),))
-    with pytest.raises(Mistake, match=r"\.body"):
-        engine(lambda view: report not in view.sent(Report))
-    with pytest.raises(Mistake, match=r"\.body"):
-        engine(lambda view: all(sent != report for sent in view.sent(Report)))
+    assert engine(lambda view: report not in view.sent(Report)).verdict.value == "broken"
+    assert engine(lambda view: all(sent != report for sent in view.sent(Report))).verdict.value == "broken"
     assert engine(lambda view: all(sent in view.sent(Report) for sent in view.sent(Report)))
 
 

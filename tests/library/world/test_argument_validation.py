@@ -106,11 +106,9 @@ MISTAKES = [
     (lambda world: world.crash("server", before=Unused), "No node sends or handles Unused"),
     (lambda world: world.crash("server", during=Stored), "It handles Gossip, Put, Tick"),
     (lambda world: world.crash("backup", after=Tick), "backup has no handler for Tick"),
-    (lambda world: world.crash("backup", before=Update), "Use Copy instead"),
     (lambda world: world.crash("server", effects=2), "needs during="),
     (lambda world: world.drop(Unused, "server", "*"), "No node sends or handles Unused"),
     (lambda world: world.drop(Copy, "backup", "server"), "server has no handler for Copy"),
-    (lambda world: world.drop(Update, "server", "backup"), "Use Copy instead"),
     # Partitions and links
     (lambda world: world.partition(["server"], ["backup"], True), "Each side must be a list"),
     (lambda world: world.partition(["server"], ["*"]), "Use one of server, backup"),
@@ -144,7 +142,6 @@ MISTAKES = [
     (lambda world: world.run(crowd(-1, [PUT])), "number of clients"),
     # Traces and histories
     (lambda world: world.trace.filter(types=Put()), "Known names: Copy"),
-    (lambda world: world.trace.filter(types=[Update]), "Use Copy instead"),
     (lambda world: world.trace.filter(nodes=1), "Known names: backup, c1, server"),
     (lambda world: world.trace.filter(after=nan), "number of seconds"),
     (lambda world: world.trace.happened_before("e1", "e2"), "not an event"),
@@ -199,6 +196,8 @@ def test_an_invalid_argument_is_a_mistake_with_a_remedy(scenario, remedy):
         lambda world: world.trace.filter(kinds="send").play(fields=["count"]),
         lambda world: world.live(fields=["expired"]),
         lambda world: History(list(world.history)).of("ada"),
+        lambda world: world.drop(Update, "server", "backup"),
+        lambda world: world.trace.filter(types=[Update]),
     ],
 )
 def test_a_valid_argument_is_accepted_even_if_it_matches_nothing_yet(scenario):
@@ -207,8 +206,8 @@ def test_a_valid_argument_is_accepted_even_if_it_matches_nothing_yet(scenario):
 
 @pytest.mark.cluster
 def test_a_cluster_validates_its_faults_too():
-    with pytest.raises(Mistake, match="Use Copy instead"):
-        run_scenario(lambda world: world.drop(Update, "server", "backup"), Cluster)
+    with pytest.raises(Mistake, match="server has no handler for Copy"):
+        run_scenario(lambda world: world.drop(Copy, "backup", "server"), Cluster)
 
 
 @pytest.mark.parametrize(

@@ -86,7 +86,7 @@ def check_invariant(invariant, node=Server):
         (lambda view: view.sent(Go()), "Alarm, Done, Go"),
         (lambda view: view.sent(Alarm, levle=1), "level"),
         (lambda view: view.sent("Alarm", levle=1), "level"),
-        (lambda view: view.sent(Outcome), "Ask for Done"),
+        (lambda view: view.sent(Outcome, cuont=1), "count"),
         (lambda view: view.state("n2"), "n1"),
         (lambda view: view.state("n1").get("overlaoded"), "count, overloaded"),
         (lambda view: view.state("n1")["overlaoded"], "count, overloaded"),
