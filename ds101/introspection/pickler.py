@@ -148,22 +148,22 @@ class Pickler(cloudpickle.Pickler):  # type: ignore[misc]  # cloudpickle has no 
                     resolved_global(obj.__globals__, name, names)
         reduced = _reduce_decorated(obj) or super().reducer_override(obj)
         if isinstance(reduced, tuple) and reduced[-1] is _class_setstate:
-            _complete_definition(obj, reduced)
+            return _complete_definition(obj, reduced)
         return reduced
 
 
-def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
+def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> tuple[Any, ...]:
     """Add what cloudpickle leaves out of a class: its qualified name, its slots, and its enum members' attributes.
 
     The caches are removed from cloudpickle's copy of the class dictionary. Deleting them from the class itself would
     race with other threads that use or pickle it.
     """
-    _, arguments, (attributes, unused_state), *_ = reduced
+    make, arguments, (attributes, unused_state), *_ = reduced
     for name in CACHES:
         attributes.pop(name, None)
     if issubclass(cls, Enum):
         unused_state["members"] = _MemberAttributes(cls)
-        return
+        return reduced
     namespace = arguments[3]  # The class body, from which the class is created before its attributes are set.
     namespace["__qualname__"] = cls.__qualname__
     if hasattr(cls, "__ds101_value__"):
@@ -174,6 +174,12 @@ def _complete_definition(cls: type, reduced: tuple[Any, ...]) -> None:
         namespace["__slots__"] = (*slots, *special)
         for name in slots:
             attributes.pop(name, None)
+    if hasattr(cls, "__struct_config__"):
+        from ds101.introspection.structs import struct_maker  # A new supervisor need not import msgspec.
+
+        namespace.pop("__slots__", None)  # A struct makes its own from its fields.
+        return make, (struct_maker(cls), *arguments[1:]), *reduced[2:]
+    return reduced
 
 
 class _MemberAttributes:
