@@ -18,7 +18,6 @@ To learn how it works, read the first five files in order.
 - storm_limits.py       the limits that stop a run without end
 - event_buffer.py       the recorded events
 - stdout_prefix.py      node names in front of printed output
-- determinism.py        a check that a run depends only on its seed
 - start_time.py         the clocks' first readings, which replace those that a module took at import
 - shared_memory.py      the detection of changes to variables that the nodes share
 - other_interpreter.py  calls a function under another hash seed

@@ -5,9 +5,9 @@ import pickle
 import pytest
 from election import Election, leaders
 from fault_generators import FaultBudget, draw_fault_schedule
+from seed_determinism import first_difference
 
 from ds101 import Message, Mistake, Node, NodeError, Simulation, Timer, on
-from ds101.simulation.determinism import first_difference
 
 
 class Tick(Timer):

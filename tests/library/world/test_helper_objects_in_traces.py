@@ -6,12 +6,12 @@ from itertools import permutations
 from types import SimpleNamespace
 
 import pytest
+from seed_determinism import first_difference
 
 from ds101 import Cluster, Message, Node, Simulation, on
 from ds101.debugger import record
 from ds101.explorer import replay
 from ds101.model.stable_text import stable_repr
-from ds101.simulation.determinism import first_difference
 from ds101.world.state_changes import Watcher
 
 

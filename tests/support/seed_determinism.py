@@ -2,16 +2,6 @@
 
 A node that iterates over a set of strings or reads a file may behave the same way twice in one process and differently
 in the next. The scenario therefore runs in fresh interpreters with different hash seeds.
-
->>> from ds101 import Node
->>> class Careless(Node):
-...     def start(self):
-...         self.log(" ".join({"ada", "bob", "cyd", "dee", "eve"}))
->>> def scenario(seed):
-...     return Simulation(Careless, n=1, seed=seed)
->>> difference = first_difference(scenario, seed=1)
->>> difference.startswith("Two runs of seed 1 differ first at event ")
-True
 """
 
 from collections.abc import Callable, Sequence
