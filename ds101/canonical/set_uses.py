@@ -194,6 +194,8 @@ class _Rewriter(ast.NodeTransformer):
                 may_read_order = node.keywords or name not in ORDER_FREE  # With `key`, the order breaks ties.
                 if name not in self._helpers and may_read_order:
                     call = "hash" if name == "hash" else ""
+                    for table in (argument for argument in node.args if isinstance(argument, ast.Dict)):
+                        table.values = [self._wrapped("use", value, "") for value in table.values]
                     node.args = [self._wrapped("use", argument, call) for argument in node.args]
             case ast.If() | ast.IfExp():
                 node.test = self._wrapped("branch", node.test)

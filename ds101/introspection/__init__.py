@@ -10,10 +10,13 @@
 - code_shapes.py       compares functions regardless of their names and comments
 - annotations.py       access to annotations that may refer to undefined names
 - records.py           the fields of dataclasses and named tuples
+- message_carrier.py   the base of the records that behave like the message in them
 - state.py             the values that a node's attributes may hold
 - iterators.py         pickling for `itertools.count` and `itertools.cycle`
 - shared_variables.py  all places outside a node in which its code can keep a value
 - cached_calls.py      the entries of an `lru_cache`, which are among those places
+- shared_objects.py    compares the objects of libraries that those places hold
+- shared_files.py      the files that handlers read and write
 - substitutes.py       replacements for the clocks and generators that such code can reach
 - real_inputs.py       notices the clocks and generators that have no substitute, such as a library's
 - reading_flow.py      follows a reading of a clock or a generator to the conditions that it decides
@@ -22,4 +25,5 @@
 - world_advice.py      advice for a handler that uses a cluster or a simulation
 - code_transfer.py     sends a notebook's functions and classes to another process
 - pickler.py           the pickler for code transfer and storage
+- structs.py           lets that pickler send a `msgspec.Struct` class
 """

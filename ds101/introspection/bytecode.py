@@ -202,34 +202,6 @@ def assigned_attributes(code: CodeType, *, of_self: bool) -> frozenset[str]:
     return frozenset(names)
 
 
-def lines_reading(code: CodeType, attribute: str) -> Iterator[tuple[int, set[str]]]:
-    """Yield each line that reads from the mapping in an attribute, with the names and strings in that line."""
-    lines: dict[int, list[Instruction]] = {}
-    for instruction in get_instructions(code):
-        if instruction.positions and instruction.positions.lineno:
-            lines.setdefault(instruction.positions.lineno, []).append(instruction)
-    for line, instructions in lines.items():
-        if _reads(instructions, attribute):
-            yield line, {each.argval for each in instructions if isinstance(each.argval, str)}
-
-
-def _reads(line: list[Instruction], attribute: str) -> bool:
-    """Return whether a line uses an attribute in any way other than to assign, delete or test for a key."""
-    for index, instruction in enumerate(line):
-        if instruction.opname == "LOAD_ATTR" and instruction.argval == attribute:
-            use = next((later.opname for later in line[index + 1 :] if _is_use_of(instruction, later)), "")
-            if use not in ("STORE_SUBSCR", "DELETE_SUBSCR", "CONTAINS_OP"):
-                return True
-    return False
-
-
-def _is_use_of(load: Instruction, later: Instruction) -> bool:
-    """Return whether a later instruction's expression begins at or before the load's, and so contains it."""
-    if not (load.positions and later.positions):
-        return False
-    return (later.positions.col_offset or 0) <= (load.positions.col_offset or 0)
-
-
 def first_yield_line(code: CodeType) -> int:
     """Return the line of a generator's first `yield`, or the function's first line if that is unknown."""
     yields = (each.positions for each in get_instructions(code) if each.opname == "YIELD_VALUE")

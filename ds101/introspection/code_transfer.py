@@ -35,7 +35,7 @@ from ds101.introspection.pickler import CACHES, Pickler, find_class, is_pickled_
 from ds101.introspection.records import field_types, is_record
 from ds101.introspection.source_location import format_line_of, format_location
 from ds101.introspection.state import IMMUTABLE, LRU_CACHE, MUTABLE, frozendict, has_identity, sentinel
-from ds101.introspection.user_code import is_installed, is_local
+from ds101.introspection.user_code import is_installed, is_local, is_mocked
 from ds101.introspection.world_advice import advice_on_use, is_world
 
 OPEN_FILES = (io.TextIOWrapper, io.BufferedReader, io.BufferedWriter, io.BufferedRandom, io.FileIO)
@@ -313,7 +313,8 @@ def is_sentinel(value: Any) -> bool:
         return False
     if type(value) in (object, sentinel):
         return True
-    is_empty = has_identity(value) and getattr(value, "__dict__", None) == {}
+    # The order matters. Looking up a `MagicMock`'s `__eq__` creates another mock, which `walk` would find in turn.
+    is_empty = getattr(value, "__dict__", None) == {} and has_identity(value)
     return is_empty or (_is_ordinary_class(type(value)) and is_pickled_by_value(type(value)))
 
 
@@ -332,7 +333,7 @@ def _reached_from(obj: Any) -> Iterator[Reference]:
         for name, member in sorted(vars(obj).items()):
             if member is not None and name not in NOT_WALKED:
                 yield Reference(_unwrap(member))
-    elif isinstance(obj, FunctionType) and is_pickled_by_value(obj):
+    elif isinstance(obj, FunctionType) and is_pickled_by_value(obj) and not is_mocked(obj):
         names = names_used_by(obj.__code__)
         for name in sorted(global_names(obj.__code__) & obj.__globals__.keys()):
             value = resolved_global(obj.__globals__, name, names)

@@ -1,5 +1,7 @@
 """Noticing that a handler reads a real clock or generator for which it has no substitute, as it does in a library.
 
+The same monitor notices that a handler changes the environment or uses a file.
+
 `sys.monitoring` reports each call, however the library has imported or stored the function. Reporting all calls would
 be far too slow, so a **call site** is switched off once it has called something harmless. A rare branch is thus seen
 the first time that it runs. A site may call something else later, so the sites are switched on again at intervals.
@@ -15,15 +17,16 @@ import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
-from functools import partial
+from functools import cache, lru_cache, partial
 from itertools import cycle, takewhile
 from random import Random
 from sys import monitoring
-from types import CodeType, FrameType, FunctionType, MethodType
+from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, MethodType
 from typing import Any, Literal, NamedTuple
 from weakref import WeakValueDictionary
 
 from ds101.introspection.bytecode import argument_count
+from ds101.introspection.shared_files import AUDITED, LISTINGS, READERS, WRITE_EVENTS, FileUses, path_of
 from ds101.introspection.source_location import SourceLocation, format_location
 from ds101.introspection.substitutes import DEFAULT_GENERATOR, Input, Substitute, input_of, is_generator
 from ds101.introspection.user_code import belongs_to_user, is_user_code
@@ -32,20 +35,42 @@ TOOL_IDS = (3, 4, 5, 2, 1, 0)  # The IDs of `sys.monitoring`. By convention, the
 SAMPLE_INTERVAL = 4_096  # The number of handler runs after which the call sites are switched on again.
 SAMPLES = cycle([False] * (SAMPLE_INTERVAL - 1) + [True])  # Each run takes one item, which is faster than counting.
 MAX_IDLE_EVENTS = 20_000  # Monitoring ends after this many events outside the runtimes.
-# What these read goes into output, a timeout or a temporary name, or is read once at import.
-HARMLESS = frozenset({
+LOGGERS = frozenset({
     "logging", "loguru", "structlog", "logbook", "eliot", "warnings", "rich", "tqdm", "ipykernel", "IPython", "_pytest",
+})  # fmt: skip
+# What these read goes into output, a timeout or a temporary name, or is read once at import.
+HARMLESS = LOGGERS | frozenset({
     "threading", "queue", "subprocess", "tempfile", "importlib", "cloudpickle", "numpy.random._pickle",
     "autograder",  # The judge's stand-in for a sandboxed node times each handler.
 })  # fmt: skip
 NOT_DRAWS = ("_", "seed", "getstate", "setstate")  # The prefixes of a generator's methods that do not count as draws.
+_ENVIRONMENT = {"putenv": "the environment", "unsetenv": "the environment", "chdir": "the working directory"}
+_SYSTEM_CALLS = READERS | AUDITED | _ENVIRONMENT.keys()
+_SYSTEM_MODULES = ("posix", "nt", "_io", "_sqlite3")
+_PATH_HELPERS = ("makedirs", "mkdir", "realpath")  # What these learn about a file does not reach their callers.
+# For each thing other than a clock or a generator that no runtime can give to each node: the finding and the remedy.
+FINDINGS = {
+    "environment": "changes {}, which all nodes share here, unlike real processes. Keep such a value in self.",
+    "file": (
+        "uses {}, which handlers both read and write. Real nodes share no disk, and a file escapes simulated crashes "
+        "and outlasts the run. Keep the data in self.storage, and send it in messages."
+    ),
+    "object": (
+        "can reach {}, which all nodes share and ds101 cannot examine for changes. Create it in the function that "
+        "uses it, and keep the data in self or self.storage."
+    ),
+    "default": (
+        "can reach {}, which a library may call where ds101 cannot simulate it. Pass the value from your handler, "
+        "or wrap the function, as in default_factory=lambda: time.time()."
+    ),
+}
 _SEED, _SET_STATE = Random.seed.__code__, Random.setstate.__code__
 
 
 class RealInput(NamedTuple):
     """A reading, with the calls that led to it and the line of the user's code that made them."""
 
-    kind: Literal["clock", "random"]
+    kind: Literal["clock", "random", "environment", "file", "object", "default"]
     source: str
     location: SourceLocation | None
 
@@ -59,10 +84,12 @@ class RealInputWatch:
 
     Args:
         program: The identity of the nodes' code. A new one gets a new look at the call sites. None watches nothing.
+            If it has a `doubt`, that counts as a reading.
         is_in_handler: Returns whether a handler is running, as opposed to the user's script.
 
     Attributes:
         found: The first reading, if any.
+        files: The files that the program's handlers have used, in this run or another.
     """
 
     def __init__(self, program: object, is_in_handler: Callable[[], object] = lambda: True) -> None:
@@ -70,6 +97,7 @@ class RealInputWatch:
         self.is_in_handler = is_in_handler
         self.seeded = WeakValueDictionary[int, Random]()  # The generators that a run has seeded or copied, by ID.
         self.seeds_numpy = False  # NumPy is compiled, so we learn only that a generator was seeded, and not which one.
+        self.files = _files_of(program)
         self._program = program
         self._outer: list[RealInputWatch | None] = []
 
@@ -84,6 +112,14 @@ class RealInputWatch:
         _thread.watch = self._outer.pop()
         if not self._outer:  # A callback may run the simulation from within a run.
             _entered.discard(self)
+        self.found = self.found or getattr(self._program, "doubt", None)
+        if path := self.files.shared_path():
+            self.found = self.found or RealInput("file", f"the path {path}", None)
+
+
+@lru_cache(8)
+def _files_of(_program: object) -> FileUses:
+    return FileUses()
 
 
 class _Thread(threading.local):
@@ -151,8 +187,11 @@ class _Monitor:
         watch = self._current_watch()
         try:
             function = _real_function(function, first)
+            is_system_call = _is_system_call(function)
+            if is_system_call and watch and watch.is_in_handler():
+                _note_system_call(watch, function.__name__, first, frame)
             kind = _kind_of(function, first, frame, watch)
-            stays_on = kind is not None or _may_replace_an_input(function, frame)
+            stays_on = is_system_call or kind is not None or _may_replace_an_input(function, frame)
         except Exception:
             # This callback runs for unrelated calls too, and an exception would propagate into their callers.
             # Inspecting a real clock or generator never raises one, so no reading is missed.
@@ -220,6 +259,48 @@ def _may_replace_an_input(function: Any, frame: FrameType) -> bool:
     return is_given and not belongs_to_user(frame.f_code, frame.f_globals)
 
 
+def _is_system_call(function: Any) -> bool:
+    is_built_in = type(function) is BuiltinFunctionType
+    return is_built_in and function.__name__ in _SYSTEM_CALLS and function.__module__ in _SYSTEM_MODULES
+
+
+def _note_system_call(watch: RealInputWatch, name: str, first: Any, frame: FrameType) -> None:
+    callers = _callers(frame)
+    if _cannot_affect_node(callers) or any(each.f_code.co_name in _PATH_HELPERS for each in callers[:-1]):
+        return
+    if name in _ENVIRONMENT:
+        watch.found = watch.found or RealInput("environment", _ENVIRONMENT[name], _user_line(callers))
+        return
+    _install_audit_hook()
+    if name in LISTINGS:
+        watch.files.note_read(os.path.join(path_of(first) or os.getcwd(), ""))
+    elif name in READERS and (path := path_of(first)):
+        watch.files.note_read(path)
+
+
+@cache
+def _install_audit_hook() -> None:
+    """Learn how files are opened. A hook slows down `id` for the life of the process, so it is added only if needed."""
+    sys.addaudithook(_on_audit)
+
+
+def _on_audit(event: str, arguments: tuple[Any, ...]) -> None:
+    if event not in WRITE_EVENTS or not (watch := _thread.watch):
+        return
+    with suppress(Exception):  # The call itself reports an invalid argument.
+        path = path_of(arguments[WRITE_EVENTS[event]])
+        if path is None or path == os.devnull or _cannot_affect_node(_callers(sys._getframe(1))):
+            return
+        flags = arguments[2] if event == "open" else os.O_WRONLY
+        if not watch.is_in_handler():  # The script may change a configuration in the middle of a run.
+            watch.files.versions.pop(path, None)
+            return
+        if not flags & os.O_WRONLY or flags & os.O_EXCL:  # Creating a file exclusively tests whether it exists.
+            watch.files.note_read(path)
+        if flags & (os.O_WRONLY | os.O_RDWR | os.O_CREAT):
+            watch.files.note_write(path)
+
+
 def _note_seed(watch: RealInputWatch, frame: FrameType) -> None:
     generator = frame.f_locals["self"]
     callers = _callers(frame.f_back)
@@ -235,18 +316,27 @@ def _note_seed(watch: RealInputWatch, frame: FrameType) -> None:
 def _describe(kind: Literal["clock", "random"], function: Any, frame: FrameType) -> RealInput | None:
     """Describe a reading that a frame takes, unless it is the runtime's own or cannot affect the node."""
     callers = _callers(frame)
-    if _are_all_standard(callers) or any(map(_is_harmless, callers)):
+    if _cannot_affect_node(callers):
         return None
     library = list(takewhile(lambda each: not is_user_code(each.f_code.co_filename), callers))
-    source = f"{_name_of(function)}()"
+    source = f"{name_of(function)}()"
     # The user knows the function that their own line called, unless that is a mixin's, such as `Mapping.get`.
     if known := [each for each in library if _package(each) != "collections"]:
         source += f" inside {known[-1].f_globals.get('__name__')}.{known[-1].f_code.co_qualname}"
-    lines = [(each.f_code.co_filename, each.f_lineno, each.f_code.co_name) for each in callers[len(library) :]]
-    return RealInput(kind, source, lines[0] if lines else None)
+    return RealInput(kind, source, _user_line(callers))
 
 
-def _name_of(function: Any) -> str:
+def _cannot_affect_node(callers: list[FrameType]) -> bool:
+    return _are_all_standard(callers) or any(map(_is_harmless, callers))
+
+
+def _user_line(callers: list[FrameType]) -> SourceLocation | None:
+    lines = ((each.f_code.co_filename, each.f_lineno, each.f_code.co_name) for each in callers)
+    return next((line for line in lines if is_user_code(line[0])), None)
+
+
+def name_of(function: Any) -> str:
+    """Return the name by which users know a clock or a generator's method."""
     function = getattr(function, "_real", function)
     owner = getattr(function, "__self__", None)
     if owner is None or function is os.urandom:  # The owner of `urandom` is `posix` or `nt`, but users know `os`.

@@ -98,9 +98,20 @@ def is_user_module(name: Any) -> bool:
     return module is None or name == "__main__" or is_local(module)
 
 
+def is_third_party(module: str) -> bool:
+    """Return whether a module's name belongs to a library other than ds101 and the standard library."""
+    package = module.partition(".")[0]
+    return package != "ds101" and package not in sys.stdlib_module_names and not is_user_module(package)
+
+
 def belongs_to_user(code: CodeType, namespace: dict[str, Any]) -> bool:
     """Return whether the user wrote some code, or had it generated, as `dataclass` generates `__init__`."""
     return is_user_code(code.co_filename) or is_user_module(namespace.get("__name__"))
+
+
+def is_mocked(function: FunctionType) -> bool:
+    """Return whether `unittest.mock` has generated a function, whose attributes only record its calls."""
+    return type(vars(function).get("mock")).__module__ == "unittest.mock"
 
 
 def is_user_class(cls: type) -> bool:

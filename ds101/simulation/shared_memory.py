@@ -14,14 +14,15 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from enum import Enum
 from functools import lru_cache, partial
-from itertools import count, islice
+from itertools import islice
 from operator import is_
 from random import Random
 from types import BuiltinFunctionType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ds101.introspection.code_transfer import Reference
-from ds101.introspection.real_inputs import MONITOR, SAMPLES
+from ds101.introspection.real_inputs import MONITOR, SAMPLES, RealInput
+from ds101.introspection.shared_objects import SharedObjects, States, changes
 from ds101.introspection.shared_variables import Reach, Variable, is_special
 from ds101.introspection.state import IMMUTABLE, MUTABLE
 from ds101.introspection.substitutes import DEFAULT_GENERATOR, Substitution
@@ -36,6 +37,7 @@ MAX_PARTS = 32  # The number of collections that we watch inside one nested coll
 SMALL = 64  # Every period compares the items of a collection up to this length.
 LARGE = 10_000  # No period compares the items of a longer collection.
 MAX_NESTED = 16  # The number of a collection's items in which we look for more variables.
+EARLY_HANDLERS = 64  # Small objects are compared after each of these, because a later handler may undo a change.
 MAX_REPLACED = 8  # A cached program is scanned again once this many of its values have been replaced.
 
 Reading = dict[Any, Any] | list[Any]  # The contents of a namespace, or any other sequence of values to compare.
@@ -78,12 +80,17 @@ class SharedMemoryWatch:
                 self.substitution = self.program.substitution
         self._periods = 0
         self._before: list[tuple[_Probe, Reading]] | None = None
+        self._states: States = []
+        self._early_handlers = EARLY_HANDLERS
         self._changed_probes: set[_Probe] = set()
 
     def begin_period(self) -> None:
         """Read the variables before a handler runs, unless a period has already begun."""
         if next(SAMPLES):
             MONITOR.switch_on()
+        if self._states and self._early_handlers:
+            self._early_handlers -= 1
+            self.changed.update(dict.fromkeys(changes(self._states, is_thorough=False)))
         if self._before is not None or self.program is None:
             return
         self._periods += 1
@@ -91,18 +98,22 @@ class SharedMemoryWatch:
         with suppress(Exception):  # Another thread may be changing a collection. The next period compares it again.
             for call in self.program.new_cached_calls():  # The script may have made these calls, and any changes.
                 self.program.add_cached_result(call)
-            if self._periods.bit_count() == 1:
+            if is_thorough := self._periods.bit_count() == 1:
                 self.program.add_replaced_values()
                 probes = self.program.probes
             else:
                 probes = [probe for probe in self.program.likely if probe not in self._changed_probes]
             self._before = [(probe, probe.read()) for probe in probes]
+            self._states = self.program.objects.states(is_thorough=is_thorough)
 
     def end_period(self) -> None:
         """Note what the handlers have changed, before the user's script can change anything itself."""
         readings, self._before = self._before, None
         if readings is None or self.program is None:
             return
+        if self._states:
+            self.changed.update(dict.fromkeys(changes(self._states, is_thorough=True)))
+            self._states = []
         with suppress(Exception):
             for call in self.program.new_cached_calls():
                 if self.program.add_cached_result(call) and call.was_modified():
@@ -119,6 +130,7 @@ class _Program(Reach):
     Attributes:
         probes: A probe for each variable.
         likely: Cheap probes for the variables that hold data, as opposed to only functions and classes.
+        objects: The objects of libraries.
         replaced: The number of values that were added after the first scan.
         changed: The variables that any run has changed. A later run may find its values there, and change nothing.
         substitution: As for `SharedMemoryWatch`.
@@ -133,11 +145,18 @@ class _Program(Reach):
         for cls in classes:
             self.add(cls, "")
         self.changed: dict[str, None] = {}
+        self.objects = SharedObjects(self)
         substitution = Substitution(self)
+        self.objects.add_substitutes(substitution)
         for variable in self.variables:
             contents = {key: value for key, value in variable.read().items() if not _has_own_state(value)}
             substitution.add(variable, contents, partial(on_simulated_clock, names=self.names))
         self.substitution = substitution if substitution.is_needed else None
+
+    @property
+    def doubt(self) -> RealInput | None:
+        """Something within reach that can be neither watched nor simulated."""
+        return self.objects.doubt
 
     def add_replaced_values(self) -> None:
         """Follow assignments such as `Table.rows = {}`, with which a script resets a variable."""
@@ -147,9 +166,10 @@ class _Program(Reach):
                     self.replaced += 1
                     self._parts_seen.clear()
                     self.add(value, variable.name_of(key))
+        self.objects.update()
 
     def _parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
-        with suppress(Exception):  # An object that resists inspection is skipped, like a library's, but no other is.
+        with suppress(Exception):  # An object that resists inspection is skipped, but no other is.
             yield from self._watched_parts(value, name)
 
     def _watched_parts(self, value: Any, name: str) -> Iterator[tuple[Any, str]]:
@@ -158,10 +178,6 @@ class _Program(Reach):
             return
         if issubclass(kind, type(Enum)):  # The class itself is not watched, because a `Flag` caches its combinations.
             yield from ((member, name) for member in value.__members__.values())
-        elif kind is count:
-            self._add_probe(_Probe(name, lambda: [repr(value)]))
-        elif kind.__module__ == "builtins" and hasattr(kind, "__length_hint__"):  # An example is `iter(range(9))`.
-            self._add_probe(_Probe(name, lambda: [value.__length_hint__()]))
         elif kind is Random and value is not DEFAULT_GENERATOR:  # Each node has a substitute for that one.
             self.probes.append(_Probe(name, lambda: [hash(value.getstate())]))
         elif kind is dict and "{}" in name:  # This holds a function's keyword-only defaults.

@@ -9,7 +9,7 @@ from functools import partial
 from random import Random, SystemRandom
 from typing import TYPE_CHECKING, Any
 
-from ds101.introspection.real_inputs import RealInput
+from ds101.introspection.real_inputs import FINDINGS, RealInput
 from ds101.introspection.substitutes import (
     CALENDARS,
     DEFAULT_GENERATOR,
@@ -38,6 +38,8 @@ def describe_real_input(reading: RealInput | None) -> str:
     """Return the reason that a simulation with this reading shows nothing, and the remedy, or else an empty string."""
     if reading is None:
         return ""
+    if reading.kind in FINDINGS:
+        return f"A handler {FINDINGS[reading.kind].format(reading)}"
     if reading.kind == "clock":
         return (
             f"A handler reads the real clock with {reading}. That clock ignores simulated time, so nothing would ever "

@@ -14,10 +14,11 @@ import builtins
 import sys
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from types import FrameType
 from typing import Any
 
 from ds101.canonical.set_order import has_stable_hash
-from ds101.introspection.user_code import is_user_code
+from ds101.introspection.user_code import is_third_party, is_user_code
 
 _hash = builtins.hash
 
@@ -38,7 +39,14 @@ def _patch_hash() -> Iterator[None]:
 
 def _perturbed_hash(value: Any, /) -> int:
     """Return a hash that sorts in reverse. `__hash__` methods get the real one, which existing dicts depend on."""
-    caller = sys._getframe(1).f_code
-    if caller.co_name == "__hash__" or not is_user_code(caller.co_filename) or has_stable_hash(value):
+    if not _works_for_user(sys._getframe(1)) or has_stable_hash(value):
         return _hash(value)
     return ~_hash(value)
+
+
+def _works_for_user(frame: FrameType) -> bool:
+    """Return whether this is the user's code, or a library's function that it called. A method may keep the hash."""
+    is_method = "." in frame.f_code.co_qualname
+    if frame.f_back and not is_method and is_third_party(str(frame.f_globals.get("__name__"))):
+        frame = frame.f_back
+    return frame.f_code.co_name != "__hash__" and is_user_code(frame.f_code.co_filename)

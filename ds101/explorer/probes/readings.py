@@ -31,7 +31,7 @@ from ds101.introspection.substitutes import (
     input_of,
 )
 
-Kind = Literal["clock", "random", "variable", "table", "cache"]
+Kind = Literal["clock", "random", "variable", "table", "cache", "environment", "file", "object", "default"]
 
 HIGHEST = 10**10  # As seconds, this is three centuries. As a draw, it stands for the highest possible outcome.
 MAX_FORCED = 8  # Later readings in a run are not forced, so a loop that waits for another value still ends.

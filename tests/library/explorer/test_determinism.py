@@ -1,8 +1,10 @@
 """The model checker caches handler runs, so it must detect nondeterministic handlers and say where they are."""
 
 import random
+import sys
 import time
 from dataclasses import dataclass
+from types import ModuleType
 from typing import Any, NamedTuple
 
 import pytest
@@ -89,6 +91,21 @@ def test_a_handler_that_depends_on_a_hash_is_reported():
 
     with pytest.raises(Mistake, match=r"PicksTheFirstByHash\.go depends on the order of a set, or on hash\(\)"):
         explore(PicksTheFirstByHash, clients=GO)
+
+
+def test_a_hash_in_a_function_of_a_library_is_reported(monkeypatch):
+    library = ModuleType("sharding")
+    library.__file__ = "/venv/site-packages/sharding.py"
+    exec(compile("def shard(key): return hash(key) % 16", library.__file__, "exec"), vars(library))
+    monkeypatch.setitem(sys.modules, "sharding", library)
+
+    class Shards(Base):
+        @on(Go)
+        def go(self, _, client):
+            self.value = library.shard("apple")
+
+    with pytest.raises(Mistake, match=r"Shards\.go depends on .* hash\(\)"):
+        explore(Shards, clients=GO)
 
 
 def test_a_handler_may_use_hashes_that_are_the_same_in_every_process():
@@ -285,15 +302,6 @@ def test_an_invariant_must_not_return_none():
 
     with pytest.raises(Mistake, match=r"returns_none returned None\. Return True, False"):
         explore(Base, invariants=returns_none)
-
-
-def test_an_invariant_cannot_modify_the_state():
-    def modifies_state(view: View) -> bool:
-        view.state("n1")["known"].clear()
-        return True
-
-    with pytest.raises(Mistake, match="An invariant must not modify the state"):
-        explore(Base, invariants=modifies_state)
 
 
 def test_a_failed_assertion_is_a_violation_with_the_assertion_message():

@@ -1,10 +1,10 @@
 """Actions at an earlier step of a live view, which rewind the simulation and continue from there."""
 
-import io
 from collections.abc import Callable
 from contextlib import suppress
 from random import Random
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -173,13 +173,13 @@ def test_clients_calls_faults_and_scheduled_actions_remain_usable_after_a_branch
 
 
 def test_nodes_that_are_not_deterministic_are_explained_and_keep_their_run() -> None:
-    file = io.StringIO()
+    service = Mock()
 
     class Careless(Store):
         @on(Tick)
         def tick(self, timer: Tick) -> None:
-            file.write("tick")
-            self.log(file.tell())
+            service()
+            self.log(service.call_count)
             super().tick(timer)
 
     world = Simulation(Careless, n=2)

@@ -16,7 +16,7 @@ from ds101.trials.fault_types import CRASH
 from ds101.verdict import Verdict
 
 TEMPLATE = """
-import enum, heapq, itertools, random, time, uuid
+import enum, graphlib, heapq, itertools, random, time, uuid
 from collections import defaultdict
 from ds101 import Message, Node, Timer, on
 
@@ -63,6 +63,7 @@ DEPENDENT = [
     "value = next(iter(self.members))",
     "value = list(self.groups['all'][0])[0]",
     "value = tuple(request.names)",
+    "value = list(graphlib.TopologicalSorter({'last': {'a', 'b', 'c'}}).static_order())",
     "value = first(self.storage['members'])",
     "value = first({peer for peer in self.peers})",
     "value = [*NAMES][0]",
