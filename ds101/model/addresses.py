@@ -133,6 +133,13 @@ def address_of(text: str, clients: Collection[str]) -> str:
     return Address(text) if match and match[1] in clients else text
 
 
+def plain_address(value: Any) -> str:
+    """Return an `Address` as a plain string. This is the `enc_hook` with which `msgspec` can send one."""
+    if type(value) is not Address:
+        raise TypeError(f"Encoding objects of type {type(value).__name__} is unsupported")
+    return str.__str__(value)
+
+
 def _has_address(value: Any, clients: Collection[str]) -> bool:
     for part in contents_of(value):
         if type(part) is str and "." in part and address_of(part, clients) is not part:

@@ -24,6 +24,7 @@ from ds101.errors import Mistake
 from ds101.introspection.records import field_types, is_record, rebuilder
 from ds101.introspection.state import frozendict
 from ds101.model import untyped_values
+from ds101.model.addresses import Address, plain_address
 from ds101.model.codec_base import DecodeError, FieldCodec, Part, array_in, deferred, identity, mismatch, object_in
 from ds101.model.unions import bare_union, union_codec
 
@@ -112,7 +113,7 @@ def _is_finite(value: Any) -> bool:
 
 
 def _is_text(value: Any) -> bool:
-    if type(value) is not str:
+    if type(value) is not str and type(value) is not Address:
         return False
     try:
         return value.isascii() or bool(value.encode())
@@ -216,7 +217,9 @@ def _set(name: str, built_as: type, element: FieldCodec) -> FieldCodec:
 
 
 def _sort_key(wire: Any) -> Any:
-    return (0, wire, b"") if isinstance(wire, int | float) else (1, 0, msgspec.json.encode(wire))
+    return (
+        (0, wire, b"") if isinstance(wire, int | float) else (1, 0, msgspec.json.encode(wire, enc_hook=plain_address))
+    )
 
 
 def _fixed_tuple(name: str, elements: Sequence[FieldCodec], cls: type[tuple[Any, ...]] = tuple) -> FieldCodec:

@@ -52,6 +52,8 @@ def encode(value: Any) -> Any:
     """Convert an accepted value to JSON data. Sets are sorted, so that equal sets have the same encoding."""
     if type(value) in SCALARS:
         return value
+    if isinstance(value, str):  # An address that a property has received.
+        return str.__str__(value)
     if isinstance(value, dict):
         if {str}.issuperset(map(type, value)) and not _tag_of(value):
             return {key: item if type(item) in SCALARS else encode(item) for key, item in value.items()}

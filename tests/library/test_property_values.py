@@ -66,6 +66,7 @@ def increment(counts, key):
     counts[key] += 1
 
 
+TEXT = [lambda v, name: v == name, lambda v, name: v in (name, "eve"), lambda v, name: str(v) == name]
 SEQUENCE = [lambda v, name: name in v, lambda v, name: v[0] == name, lambda v, name: v.count(name)]
 SET = [
     lambda v, name: name in v,
@@ -89,7 +90,7 @@ RECORD = [lambda v, name: v.owner == name, lambda v, name: v.owner != name, lamb
 
 # For each kind of value: how a node builds it from an address, the ways to query it, and the ways to change it.
 KINDS = {
-    "str": (lambda a: a, [lambda v, name: v == name, lambda v, name: v in (name, "eve"), lambda v, name: str(v) == name], []),
+    "str": (lambda a: a, TEXT, []),
     "list": (lambda a: [a], SEQUENCE, [list.clear, heapq.heappop, lambda v: v.append("eve")]),
     "tuple": (lambda a: (a, 1), SEQUENCE, []),
     "deque": (lambda a: deque([a]), SEQUENCE, [deque.popleft]),
@@ -156,7 +157,12 @@ def test_a_kept_value_answers_as_in_plain_python_whatever_another_property_did_t
         return [unwrap(place[name]) for place in places for name, (_, unwrap) in NESTINGS.items() if name in place]
 
     def changing(change):
-        return lambda view: [change(value) for value in values_in(view)] != None
+        def changes_values(view):
+            for value in values_in(view):
+                change(value)
+            return True
+
+        return changes_values
 
     def asks(view):
         for value in values_in(view):
@@ -219,6 +225,7 @@ ABOUT_ADDRESS = [
     lambda record: record.dst == "ada" and record.dst != "bob" and not record.dst != "ada",  # noqa: SIM202
     lambda record: record.dst in ("ada", "bob") and record.dst in {"ada"} and {"ada": 1}[record.dst] == 1,
     lambda record: record.dst == "ada.2" and record.dst != "ada.1" and record.dst.startswith("ada."),
+    lambda record: Ask([record.dst]) == Ask(["ada"]),
     lambda record: client_of(record.dst) == "ada" and record.src == "n1",
     lambda record: f"{record.dst}" == "ada.2" and json.dumps(record.dst) == '"ada.2"',
 ]
@@ -271,7 +278,9 @@ def test_messages_and_operations_mean_what_a_report_prints_whatever_another_prop
 def test_the_events_of_a_trace_mean_what_a_report_prints(runtime, tmp_path):
     with runtime(Server, n=1) as world:
         world.run(TWO_CALLS)
-    trace = world.trace
+        trace = world.trace
+        addresses = [event.dst for event in trace if event.type == Reply]
+        assert world.call("n1", Ask(addresses)).count == 2
     [_, late] = trace.filter(types=[Reply], kinds=["send"])
     assert untrue([*ABOUT_MESSAGE[:-1], *ABOUT_ADDRESS, *ABOUT_EVENT], late) == []
     assert [event.count for event in trace.filter(types=["Reply"], kinds=["send"])] == [1]

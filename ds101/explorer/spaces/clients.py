@@ -20,6 +20,7 @@ from ds101.introspection.source_location import user_frames
 from ds101.model.arguments import accepts_arguments
 from ds101.model.messages import TypeRegistry, decode_body, encode
 from ds101.model.node import Node
+from ds101.world.effects import encode_json
 from ds101.world.name_validation import check_handled
 
 Steps = Callable[[], Iterable[Call]]
@@ -149,7 +150,7 @@ class Client:
         call = self.call(local)
         assert call is not None
         wire = encode(call.request)
-        return Envelope(self.address(local), call.node, wire["type"], msgspec.json.encode(wire["body"]))
+        return Envelope(self.address(local), call.node, wire["type"], encode_json(wire["body"]))
 
     def address(self, local: int) -> str:
         """Return the reply address of the pending or next call."""
