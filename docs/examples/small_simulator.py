@@ -16,7 +16,7 @@ from itertools import count
 from random import Random
 
 from ds101 import Message, Node, Timer, on
-from ds101.model.node import handler_for, new_node, start_node
+from ds101.model.node import attributes_of, handler_for, new_node, start_node
 from ds101.model.storage import Storage
 
 LATENCY = 0.001  # Every message takes this many seconds, so none overtakes another.
@@ -110,6 +110,8 @@ class Machine:
         """Run a handler, and only then send its messages, so that a handler that raises sends nothing."""
         try:
             handler()
+            assert self.node is not None
+            self.storage.end_loans(attributes_of(self.node))  # This refuses a change that was never stored.
             for receiver, message in self.outbox:
                 self.simulator.transmit(self.id, receiver, message)
                 self.count_effect()

@@ -244,7 +244,7 @@ def handle(value, code):
     """Run code as a handler that finds a value in its storage, and return the storage."""
     storage, node = Storage({}.__setitem__), PlainNode()
     storage["key"] = value
-    exec(code, {"storage": storage, "self": node})  # noqa: S102
+    exec(code, {"storage": storage, "self": node})
     storage.end_loans(vars(node))
     return storage
 
@@ -269,6 +269,7 @@ def handle(value, code):
         ({"a": []}, "log = storage['key']['a']; log.append(1); storage['other'] = log"),
         ({}, "state = storage['key']; self.log = state['a'] = []; storage['key'] = state; self.log.append(1)"),
         ([1], "self.log = storage.get('other', {'a': []})['a']; self.log.append(1)"),
+        ([1], "empty = []; self.log = storage.get('other', empty); self.log.append(1); assert empty == []"),
         ([1], "missing = object(); assert storage.get('other', missing) is missing"),
         ([1], "storage.get('other', (item for item in ()))"),
     ],
