@@ -11,6 +11,7 @@ from itertools import chain
 
 from ds101.draw.build_diagram import diagram_model
 from ds101.draw.causal_slice import causal_slice, steps_reached, with_step_counts
+from ds101.draw.changes import is_write
 from ds101.draw.diagram import DiagramModel, Step
 from ds101.draw.picture import Draw, Picture
 from ds101.draw.row import SUMMARY, Row
@@ -190,8 +191,9 @@ def _fit_changes(line: Line, room: int) -> tuple[tuple[str, ...], bool]:
 
 
 def _without_least_important(changes: tuple[str, ...], receiver: str) -> tuple[str, ...]:
-    """Drop one change from the end. Changes to strings, such as `role 'candidate' → 'leader'`, are dropped last."""
-    index = max(range(len(changes)), key=lambda index: ("' → '" not in changes[index], index))
+    """Drop one change from the end. Writes go last, after changes to strings, as in `role 'candidate' → 'leader'`."""
+    importance = [(is_write(change.removeprefix(f"{receiver}: ")), "' → '" in change) for change in changes]
+    index = min(reversed(range(len(changes))), key=importance.__getitem__)
     if index == 0 and changes[0].startswith(f"{receiver}: "):  # Only the first change has the name of the node.
         return f"{receiver}: {changes[1]}", *changes[2:]
     return changes[:index] + changes[index + 1 :]

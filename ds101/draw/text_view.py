@@ -23,7 +23,8 @@ MAX_MESSAGE_LENGTH = 72
 MAX_DESCRIPTION_LENGTH = 120
 MAX_SIMILAR_LINES = 4  # In an abridged run, a step shows this many lines of output, or of unseen messages, in a row.
 MAX_WRITES = 12  # The number of lines for the storage writes of one step.
-MAX_SHARED_LINE = 100  # If an event and its changes are longer, its writes get their own lines, so that none is cut.
+# If an event and its changes are longer, its writes get their own lines, so that none is cut. A report is wider.
+MAX_SHARED_LINE, MAX_SHARED_REPORT_LINE = 112, 135
 RESTART_MARKER = "← forgotten"  # Marks the attribute values that a node lost when it restarted.
 OWN_LINE = ("crash", "restart", "pause", "resume", "skew", "log", "print", "error", "fail", "info")
 
@@ -176,7 +177,8 @@ def _fold_line(fold: Fold, lines: int) -> Line:
 def _with_changes(lines: Sequence[Line], step: Step, model: DiagramModel) -> Iterator[Line]:
     """Attach the changes of a step to its first line, which describes what triggered the handler."""
     changes = [change for event in step.events if event.kind == "change" for change in describe_changes(event)]
-    is_long = len("   ".join([*(line.description for line in lines[:1]), *changes])) > MAX_SHARED_LINE
+    length = len("   ".join([*(line.description for line in lines[:1]), *changes]))
+    is_long = length > (MAX_SHARED_REPORT_LINE if model.in_report else MAX_SHARED_LINE)
     writes = []
     if is_long or step.head.kind == "restart":  # A restart's line says that its values are forgotten.
         writes = [Line(plain(step.lane), change, step.at, kind="change") for change in changes if is_write(change)]
