@@ -17,7 +17,7 @@ import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
-from functools import cache, lru_cache, partial
+from functools import cache, partial
 from itertools import cycle, takewhile
 from random import Random
 from sys import monitoring
@@ -84,7 +84,7 @@ class RealInputWatch:
 
     Args:
         program: The identity of the nodes' code. A new one gets a new look at the call sites. None watches nothing.
-            If it has a `doubt`, that counts as a reading.
+            Its `objects`, if it has any, are the `SharedObjects` that outlast this watch.
         is_in_handler: Returns whether a handler is running, as opposed to the user's script.
 
     Attributes:
@@ -97,7 +97,8 @@ class RealInputWatch:
         self.is_in_handler = is_in_handler
         self.seeded = WeakValueDictionary[int, Random]()  # The generators that a run has seeded or copied, by ID.
         self.seeds_numpy = False  # NumPy is compiled, so we learn only that a generator was seeded, and not which one.
-        self.files = _files_of(program)
+        self._objects = getattr(program, "objects", None)
+        self.files: FileUses = self._objects.files if self._objects else FileUses()
         self._program = program
         self._outer: list[RealInputWatch | None] = []
 
@@ -112,14 +113,10 @@ class RealInputWatch:
         _thread.watch = self._outer.pop()
         if not self._outer:  # A callback may run the simulation from within a run.
             _entered.discard(self)
-        self.found = self.found or getattr(self._program, "doubt", None)
+        if self._objects:
+            self.found = self.found or self._objects.doubt
         if path := self.files.shared_path():
             self.found = self.found or RealInput("file", f"the path {path}", None)
-
-
-@lru_cache(8)
-def _files_of(_program: object) -> FileUses:
-    return FileUses()
 
 
 class _Thread(threading.local):

@@ -16,6 +16,7 @@ import gc
 import io
 import pickle
 import threading
+from annotationlib import Format, get_annotations
 from collections.abc import Callable, Hashable, Iterator
 from functools import cached_property, lru_cache, partial
 from itertools import islice
@@ -23,6 +24,7 @@ from types import BuiltinMethodType, FunctionType, MappingProxyType, MethodWrapp
 from typing import Any
 
 from ds101.introspection.real_inputs import LOGGERS, RealInput, name_of
+from ds101.introspection.shared_files import FileUses, path_of
 from ds101.introspection.shared_variables import Reach, Variable, is_special
 from ds101.introspection.state import IMMUTABLE, has_identity
 from ds101.introspection.substitutes import Substitute, Substitution, input_of, is_generator
@@ -54,12 +56,14 @@ class SharedObjects:
 
     Attributes:
         doubt: An object that cannot be examined, or a clock that cannot be simulated, if the nodes can reach one.
+        files: The files that the nodes use.
         watched: Each object that can change, with its name and whether it is small.
     """
 
     def __init__(self, reach: Reach, is_replaced: Callable[[Any], bool] = is_generator) -> None:
         self.doubt: RealInput | None = None
         self.watched: list[tuple[Any, str, bool]] = []
+        self.files = FileUses()
         self._reach = reach
         self._is_replaced = is_replaced
         self._copies: dict[Variable, Any] = {}  # For a class's compiled attribute, a copy that holds substitutes.
@@ -72,6 +76,8 @@ class SharedObjects:
             try:
                 if isinstance(value, type):
                     self._add_class(value)
+                elif _is_output(value) and not value.closed and (path := path_of(getattr(value, "name", None))):
+                    self.files.note_write(path)
                 elif not _is_ignored(value) and not self._is_replaced(value):
                     self._add_object(value, name)
             except Exception:
@@ -95,12 +101,16 @@ class SharedObjects:
     def _add_class(self, cls: type) -> None:
         """Look at what a library has compiled from the body of a user's class, such as the factories of defaults."""
         name = f"the class {cls.__name__}"
-        if is_third_party(type(cls).__module__):  # A compiled metaclass keeps them where nothing can replace them.
-            self._refuse_inputs([part for part in gc.get_referents(cls) if type(part) is tuple], name)
-        for key, value in tuple(vars(cls).items()):
-            if is_special(key) and is_third_party(type(value).__module__) and self._inputs_in(value, name):
-                variable = Variable(name, partial(_read_member, cls, key), partial(_write_member, cls, key))
-                self._copies[variable] = _with_substitutes(value)
+        members = {key: value for key, value in vars(cls).items() if is_special(key)}
+        compiled = [key for key, value in members.items() if is_third_party(type(value).__module__)]
+        replaced = [key for key in compiled if self._inputs_in(members[key], name)]
+        for key in replaced:
+            variable = Variable(name, partial(_read_member, cls, key), partial(_write_member, cls, key))
+            self._copies[variable] = _with_substitutes(members[key])
+        # A metaclass may compile the defaults later, or keep them where nothing can replace them.
+        if is_third_party(type(cls).__module__) and not replaced:
+            hidden = [part for part in gc.get_referents(cls) if type(part) is tuple]
+            self._refuse_inputs([members, hidden, get_annotations(cls, format=Format.FORWARDREF)], name)
 
     def _refuse_inputs(self, value: Any, name: str) -> None:
         for function in self._inputs_in(value, name):
@@ -159,7 +169,7 @@ class _StatePickler(pickle.Pickler):
             return tuple, (reduced,)
         if len(reduced) > 2 and type(reduced[2]) is dict:
             state = {key: value for key, value in reduced[2].items() if not _is_cache(obj, key)}
-            return *reduced[:2], state, *reduced[3:]
+            return *reduced[:2], state or None, *reduced[3:]
         return reduced
 
 
@@ -176,24 +186,22 @@ def _modules_of(kind: type) -> frozenset[str]:
     return frozenset(name for base in bases for name in (base.__module__, base.__module__.partition(".")[0]))
 
 
+def _is_output(value: Any) -> bool:
+    return issubclass(type(value), io.IOBase) and (value.closed or not value.readable())
+
+
 def _is_ignored(value: Any) -> bool:
     kind: type = type(value)
-    is_output = issubclass(kind, io.IOBase) and (value.closed or not value.readable())
     is_message = hasattr(kind, "__ds101_value__")
-    return is_output or not (is_message or _modules_of(kind).isdisjoint(_IGNORED))
+    return _is_output(value) or not (is_message or _modules_of(kind).isdisjoint(_IGNORED))
 
 
 def _is_constant(value: Any) -> bool:
     """Return whether no change can hide in an object. The attributes of the user's own classes are variables."""
     kind: type = type(value)
     modules = _modules_of(kind)
-    if (
-        modules <= {"builtins", "types"}
-        and kind not in _VIEWS
-        and not has_identity(value)
-        and issubclass(kind, Hashable)
-    ):
-        return kind is not memoryview and kind is not MethodWrapperType
+    if modules <= {"builtins", "types"} and not has_identity(value) and issubclass(kind, Hashable):
+        return kind not in (*_VIEWS, memoryview, MethodWrapperType)  # These lead to another object.
     is_own = not modules or hasattr(kind, "__ds101_value__") or issubclass(kind, threading.local)
     return is_own or hasattr(kind, "__get__") or not modules.isdisjoint(_CONSTANT)
 

@@ -21,7 +21,7 @@ from types import BuiltinFunctionType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ds101.introspection.code_transfer import Reference
-from ds101.introspection.real_inputs import MONITOR, SAMPLES, RealInput
+from ds101.introspection.real_inputs import MONITOR, SAMPLES
 from ds101.introspection.shared_objects import SharedObjects, States, changes
 from ds101.introspection.shared_variables import Reach, Variable, is_special
 from ds101.introspection.state import IMMUTABLE, MUTABLE
@@ -152,11 +152,6 @@ class _Program(Reach):
             contents = {key: value for key, value in variable.read().items() if not _has_own_state(value)}
             substitution.add(variable, contents, partial(on_simulated_clock, names=self.names))
         self.substitution = substitution if substitution.is_needed else None
-
-    @property
-    def doubt(self) -> RealInput | None:
-        """Something within reach that can be neither watched nor simulated."""
-        return self.objects.doubt
 
     def add_replaced_values(self) -> None:
         """Follow assignments such as `Table.rows = {}`, with which a script resets a variable."""

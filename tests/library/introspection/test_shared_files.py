@@ -73,6 +73,13 @@ def test_a_file_that_handlers_write_and_read_prevents_a_pass(tmp_path, first, se
         assert "self.storage" in objection
 
 
+def test_reading_a_log_that_stays_open_prevents_a_pass(tmp_path):
+    path = tmp_path / "log"
+    with open(path, "a", encoding="utf-8") as log:
+        found = objections(lambda: actor(lambda _: (print(file=log, flush=True), count_lines(path))))
+    assert all(str(path) in objection for objection in found)
+
+
 @pytest.mark.parametrize(
     ("change", "named"),
     [

@@ -159,6 +159,7 @@ HARMLESS = {
     "configuration": (configparser.ConfigParser({"a": "1"}), lambda parser: parser["DEFAULT"].getint("a")),
     "cached property": (library.Graph(), lambda graph: graph.nodes),
     "network": (ipaddress.ip_network("10.0.0.0/8"), lambda network: (network.broadcast_address, network.is_private)),
+    "exception": (ValueError("full"), str),
     "identifier": (uuid.UUID(int=1), str),
     "template": (string.Template("$a"), lambda template: template.substitute(a=1)),
     "getter": (functools.partial(sorted, key=operator.itemgetter(0)), lambda order: order(["b", "a"])),
@@ -216,6 +217,23 @@ def test_a_clock_that_cannot_be_simulated_prevents_a_pass(clock, is_decoded):
     for objection in objections(lambda: actor(lambda _: create().at is None)):
         assert f"{clock.__name__} in the class Entry" in objection
         assert "default_factory=lambda" in objection
+
+
+def test_a_clock_in_a_nested_or_unfinished_class_prevents_a_pass():
+    class Entry(msgspec.Struct):
+        at: float = msgspec.field(default_factory=time.time)
+
+    class Log(msgspec.Struct):
+        last: Entry
+
+    def define():
+        class Stamp(pydantic.BaseModel, defer_build=True):
+            at: float = pydantic.Field(default_factory=time.time)
+
+        return actor(lambda _: Stamp().at > 0)
+
+    decoder = actor(lambda _: msgspec.convert({"last": {}}, Log).last.at > 0)
+    assert all("time.time in the class" in objection for objection in objections(define) + objections(lambda: decoder))
 
 
 def test_the_clock_in_a_lambda_is_simulated_as_the_message_suggests():
