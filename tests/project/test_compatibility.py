@@ -29,6 +29,7 @@ from ds101.draw import steps_of
 from ds101.labs import judge
 from ds101.labs.checks_version import SAVED_RUN_VERSIONS, VERSIONS
 from ds101.labs.specification import Effort, find_lab
+from ds101.model.program import Program
 from ds101.student_copy.progress import progress
 from ds101.text import STORED
 from tests.project.compatibility import record
@@ -77,8 +78,9 @@ def corrected(step: str) -> str:
     return CORRECTED_STEPS.get(step, step)
 
 
-def without_storage(trace: Trace) -> Trace:
-    """Return a trace as releases up to 2.1.0 recorded it, without the changes to storage."""
+def as_formerly_shown(trace: Trace) -> Trace:
+    """Return a trace as releases up to 2.1.0 showed it, without the changes to storage and the types of fields."""
+    trace.whole.program = Program()
     events = []
     for event in trace:
         if event.kind != "change":
@@ -213,13 +215,13 @@ def test_a_replay_line_still_produces_the_same_steps(release, saved):
     (finding,) = judge(saved["lab"], *parts, replay=saved["line"]).findings.values()
     recorded = [corrected(step) for step in saved.get("steps", ())]
     if "run" in saved:
-        assert saved["run"] in (digest_of_run(finding.trace), digest_of_run(without_storage(finding.trace)))
+        assert saved["run"] in (digest_of_run(finding.trace), digest_of_run(as_formerly_shown(finding.trace)))
     elif finding.trace is None:
         assert list(finding.steps) == recorded
     else:
         # Releases abridge a run in different ways, so the recorded rows are looked up, in order, in the complete list.
         everything = dict.fromkeys((event.id for event in finding.trace), "")
-        rows = iter(events_in(steps_of(without_storage(finding.trace), pinned=everything)))
+        rows = iter(events_in(steps_of(as_formerly_shown(finding.trace), pinned=everything)))
         for event in events_in(recorded):
             forms = {event, HARNESS_CHANGES.sub("", event)}
             assert any(is_same_row(form, row) for row in rows for form in forms), event
