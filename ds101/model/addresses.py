@@ -17,11 +17,12 @@ import sys
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Collection, KeysView, Mapping
 from functools import cache, lru_cache
+from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from ds101.errors import Mistake
-from ds101.introspection.bytecode import constants_in, instructions_of
+from ds101.introspection.bytecode import instructions_of
 from ds101.introspection.state import contents_of, frozendict, sentinel
 from ds101.model.frozen import ReorderableFrozendict
 
@@ -83,7 +84,10 @@ def _ambiguous(key: object) -> Mistake:
 
 @lru_cache(1024)
 def _addresses_in(code: CodeType) -> frozenset[str]:
-    parts = (constant if type(constant) is frozenset else [constant] for constant in constants_in(code))
+    """Return the addresses that some code spells out, other than in a comparison, and so may use as keys."""
+    steps = pairwise(instructions_of(code))
+    constants = (step.argval for step, following in steps if following.opname != "COMPARE_OP")
+    parts = (constant if type(constant) is frozenset else [constant] for constant in constants)
     return frozenset(part for group in parts for part in group if type(part) is str and _CALL.fullmatch(part))
 
 

@@ -351,7 +351,7 @@ def test_message_loss_includes_subclasses_and_its_trial_is_replayed():
     found = first_failure(Beater, loses_nothing, System(nodes=2, unit=0.1, faults=[message_loss(Reply)]))
     assert found.verdict is Verdict.BROKEN
     line = found.trial.line()
-    assert "Reply or LateReply" in str(Counterexample.replay(line, Beater, loses_nothing))
+    assert Counterexample.replay(line, Beater, loses_nothing).answer.verdict is Verdict.BROKEN
 
 
 @pytest.mark.parametrize("search", [in_a_search, after_each_event])

@@ -228,7 +228,7 @@ def test_a_misspelled_node_in_a_fault_is_reported_once_without_a_with_block(adva
     advance(world)
 
 
-def test_a_filtered_or_loaded_trace_accepts_a_base_class_that_occurred_in_its_run(tmp_path):
+def test_a_filtered_or_loaded_trace_matches_subclasses_of_a_class_but_not_of_a_string(tmp_path):
     world = Simulation(NODES)
     world.call("server", Put())
     world.wait(1)
@@ -236,7 +236,8 @@ def test_a_filtered_or_loaded_trace_accepts_a_base_class_that_occurred_in_its_ru
     late = world.trace.filter(after=1)
     late.save(tmp_path / "run.json")
     for trace in (late, Trace.load(tmp_path / "run.json")):
-        assert not trace.filter(types=[Put], kinds="send")
+        assert [event.type for event in trace.filter(types=[Put], kinds="send")] == ["UrgentPut"]
+        assert not trace.filter(types=["Put"], kinds="send")
 
 
 def test_a_handler_that_sends_to_a_list_of_nodes_gets_an_error_that_suggests_a_loop():
