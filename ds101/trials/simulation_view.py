@@ -4,10 +4,13 @@ A value is recorded as its pickled bytes, which also supply its copy. As long as
 is the same, so is its result.
 """
 
+import io
 import pickle
 import re
 from bisect import insort
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from enum import Enum
+from types import FunctionType
 from typing import Any
 
 import msgspec
@@ -16,7 +19,7 @@ from ds101.explorer.invariants.name_audit import NameAudit, TypeNames
 from ds101.explorer.invariants.view import View
 from ds101.explorer.message_table import Envelope
 from ds101.history import History, Operation
-from ds101.introspection.code_transfer import dump_without_classes, load
+from ds101.introspection.code_transfer import _sentinel_at, dump_without_classes, load
 from ds101.introspection.state import IMMUTABLE, check_copyable
 from ds101.model.addresses import address_of, with_addresses
 from ds101.model.attribute_names import read_only
@@ -39,6 +42,37 @@ Reads = dict[str, dict[tuple[Reader, Any], Any]]  # For each subject, what each 
 _may_hold_address = re.compile(rb"\.\d").search
 
 
+class _Pickler(pickle.Pickler):
+    """A pickler for one run, which is fast because it refers to classes, functions and sentinels by their indexes."""
+
+    def __init__(self, sentinels: Sequence[Any]) -> None:
+        self._file = io.BytesIO()
+        super().__init__(self._file)
+        self.shared = list(sentinels)
+        self.indexes = {id(value): index for index, value in enumerate(sentinels)}
+
+    def reducer_override(self, obj: Any) -> Any:
+        if id(obj) not in self.indexes:
+            if obj is _sentinel_at or not issubclass(type(obj), (type, FunctionType, Enum)):
+                return NotImplemented
+            self.indexes[id(obj)] = len(self.shared)
+            self.shared.append(obj)
+        return _sentinel_at, (self.indexes[id(obj)],)
+
+    def dumps(self, value: Any, name: str = "self") -> bytes:
+        """Return the bytes of a value, or raise `Mistake` with its name if it cannot be copied."""
+        self._file.seek(0)
+        self._file.truncate()
+        try:
+            self.dump(value)
+        except Exception:  # Only cloudpickle knows some types.
+            check_copyable(name, value)
+            return dump_without_classes(value, self.shared)
+        finally:
+            self.clear_memo()
+        return self._file.getvalue()
+
+
 class SimulationView(View):
     """The present state of a simulation.
 
@@ -55,7 +89,7 @@ class SimulationView(View):
         self._world = world
         self._engine = engine = world._simulated
         self._clients = engine._call_counts
-        self._sentinels = engine._sentinels
+        self._pickler = _Pickler(engine._sentinels)
         self._queries = NameAudit((), engine.types)  # Each trial has its own types.
         self._lent = PropertyValues()
         self._envelopes: dict[TypeNames, list[Envelope]] = {}
@@ -119,11 +153,13 @@ class SimulationView(View):
         operations = []
         for index, operation in enumerate(self._engine.operations):
             request, reply = self._lent.lend((index, operation.outcome), self._messages_of, operation)
-            operations.append(Operation(**{**vars(operation), "request": request, "reply": reply}))
+            copy = object.__new__(Operation)  # `replace` takes several times as long.
+            copy.__dict__ = {**operation.__dict__, "request": request, "reply": reply}
+            operations.append(copy)
         return History(operations, self._world._known_names().check)
 
     def _messages_of(self, operation: Operation) -> tuple[Any, Any]:
-        messages: tuple[Any, Any] = self._unpickled(self._pickled((operation.request, operation.reply), {}))
+        messages: tuple[Any, Any] = self._unpickled(self._pickler.dumps((operation.request, operation.reply)))
         return messages
 
     def _count_events(self, _: None) -> int:
@@ -136,7 +172,7 @@ class SimulationView(View):
             for (reader, key), data in reads.items():
                 if key is not None and node in self._states:
                     name = key if reader == self._states[node].data else stored_name(key)
-                    values.append((node, name, "" if data is None else stable_repr(self._unpickled(data))))
+                    values.append((node, name, stable_repr(self._unpickled(data)) if data else ""))
         return values
 
     def note_names(self) -> None:
@@ -144,24 +180,16 @@ class SimulationView(View):
         for values in (*self._states.values(), *self._storages.values()):
             values.seen.update(values.table())
 
-    def _pickled(self, value: Any, attributes: Mapping[str, Any]) -> bytes:
-        """Return the bytes of a value, or raise `Mistake` if one of the attributes in it cannot be copied."""
-        try:
-            # Plain `pickle` is much faster, but it would copy a sentinel, and it rejects local classes and lambdas.
-            return dump_without_classes(value, self._sentinels) if self._sentinels else pickle.dumps(value)
-        except Exception:
-            for name, attribute in attributes.items():
-                check_copyable(f"self.{name}", attribute)
-            return dump_without_classes(value, self._sentinels)
-
     def _unpickled(self, data: bytes) -> Any:
-        return self._adapted(load(data, self._sentinels) if self._sentinels else pickle.loads(data), data)
+        # Data without a class or a function needs no special unpickler, which is slow to create.
+        value = load(data, self._pickler.shared) if pickle.STACK_GLOBAL in data else pickle.loads(data)
+        return self._adapted(value, data)
 
     def _adapted(self, value: Any, data: bytes) -> Any:
         """Let the addresses in a value equal their clients' names. Its bytes show quickly that it has none."""
         if not (self._clients and _may_hold_address(data)):
             return value
-        return with_addresses(value, self._clients, lambda part: id(part) in map(id, self._sentinels))
+        return with_addresses(value, self._clients, lambda part: id(part) in self._pickler.indexes)
 
 
 class Stored(Mapping[str, Any]):
@@ -181,15 +209,11 @@ class Stored(Mapping[str, Any]):
 
     def data(self, key: str) -> bytes | None:
         """Return the bytes of a value, or None if the key is missing."""
-        table = self.table()
-        if key not in table:
-            self.seen.update(table)  # They show at the end of the search whether the key is misspelled.
-            return b"" if key in self._view._clients else None  # A new client's addresses may match the key.
-        return self._bytes_of(key, table[key])
+        return self._machine.disk.get(key) or self._missing(key)
 
-    def _bytes_of(self, key: str, value: Any) -> bytes:
-        data: bytes = value
-        return data
+    def _missing(self, key: str) -> bytes | None:
+        self.seen.update(self.table())  # They show at the end of the search whether the key is misspelled.
+        return b"" if key in self._view._clients else None  # A new client's addresses may match the key.
 
     def _keys(self, _: None) -> tuple[str, ...]:
         return tuple(self.table())
@@ -197,14 +221,14 @@ class Stored(Mapping[str, Any]):
     def __getitem__(self, key: Any) -> Any:
         view = self._view
         key = str.__str__(key) if isinstance(key, str) else key  # An `Address` has another hash.
-        if key in view._clients and key not in self.table():
-            return read_only(self.copy(), self._on_missing)[key]  # The keys may be the addresses of this client.
         read = (self.data, key)
         if read not in view.copies:
             data = view._read(self._machine.id, self.data, key)
             if data is None:
                 self._on_missing(key)
                 raise KeyError(key)
+            if not data:  # The keys may be the addresses of this client.
+                return read_only(self.copy(), self._on_missing)[key]
             self.seen.add(key)
             view.copies[read] = self._copy_of(key, data)
         return view.copies[read]
@@ -236,8 +260,13 @@ class Attributes(Stored):
     def table(self) -> Mapping[str, Any]:
         return attributes_of(self._machine.node) if self._machine.alive else {}
 
-    def _bytes_of(self, key: str, value: Any) -> bytes:
-        return self._view._pickled(value, {key: value})
+    def data(self, key: str) -> bytes | None:
+        machine = self._machine
+        attributes = machine.node.__dict__  # This runs after most events, and `table` would copy them all.
+        if key not in attributes or not machine.alive:
+            return self._missing(key)
+        value = attributes[key]
+        return pickle.dumps(value) if type(value) in IMMUTABLE else self._view._pickler.dumps(value, f"self.{key}")
 
     def _copy_of(self, key: str, data: bytes) -> Any:
         view = self._view
@@ -251,7 +280,7 @@ class Attributes(Stored):
 
     def _objects(self, _: None) -> bytes:
         objects = {name: value for name, value in self.table().items() if type(value) not in IMMUTABLE}
-        return self._view._pickled(objects, objects)
+        return self._view._pickler.dumps(objects)
 
     def is_alive(self, _: None) -> bool:
         """Return whether the node is running, which includes being paused."""
