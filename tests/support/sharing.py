@@ -47,7 +47,7 @@ def assert_holds(node_class):
 
 
 def objections(define):
-    """Return why each runtime withholds a pass from a node class, which `define` creates anew for each."""
+    """Return why each runtime withholds a pass from a node class, which `define` creates again for each."""
     with pytest.raises(Mistake) as refusal:
         simulate(define())
     found = search(define())

@@ -132,14 +132,14 @@ def test_ctrl_c_stops_a_check_whose_handler_has_been_blocked_for_too_long():
     class Blocked(Node):
         @on(Go)
         def take(self, _, __):
-            interrupter.start()
+            threading.Thread(target=interrupt).start()
             sleep(3600)
 
     def interrupt():
         eventually(lambda: guard._timeout == REPEAT_TIMEOUT)  # The watchdog has raised its exception.
         signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
 
-    guard, interrupter = handler_timeout(0.1), threading.Thread(target=interrupt)
+    guard = handler_timeout(0.1)
     previous = signal.signal(signal.SIGINT, signal.default_int_handler)
     try:
         with pytest.raises(KeyboardInterrupt), guard:
