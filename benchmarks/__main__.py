@@ -6,6 +6,7 @@ A goal is the speed that ds101 aims for, and missing one fails no run. A number 
 - Messages per second: at least 1.
 - Round trips: at most 2, or 5 for `world.call`.
 - Simulation: at most 1, or 10 for trials.
+- A search with an invariant: at most 1.25.
 - Model checking: at least 0.2 for speed, at most 3.5 for memory, and at most 0.67 with `symmetry=`.
 - Drawing: at most 0.25.
 - Reading the trace after each tick: at most 12.
@@ -21,6 +22,7 @@ from benchmarks import (
     explorer,
     grading,
     grading_cost,
+    invariants,
     lab_checks,
     linearizability,
     long_traces,
@@ -38,6 +40,7 @@ MODULES = (
     draw,
     long_traces,
     simulation,
+    invariants,
     explorer,
     linearizability,
     grading_cost,

@@ -60,8 +60,8 @@ class Simulation(World):
         latency: The message delay without faults, in seconds, as a number or a (low, high) range. Messages on the
             same link stay in order.
         trace_limit: The maximum number of events to keep. The oldest are discarded first.
-        watch: True to record each handler's changes to its node's attributes in the trace, or the names of the
-            attributes to record.
+        watch: True to record each handler's changes to its node's attributes and storage in the trace, or the
+            names of the attributes to record.
         most_events: The number of events after which a method that waits raises `MessageStorm`. By default, only a
             long chain of zero-delay timers or messages raises it, because virtual time would never advance.
         most_bytes: The total size of messages after which a method that waits raises `TooMuchSentError`.

@@ -65,9 +65,9 @@ def test_a_single_trial_is_refused_and_its_replay_is_inconclusive():
     assert replayed.explain().verdict is Verdict.INCONCLUSIVE
 
 
-def test_a_failure_is_still_found_and_names_the_variable():
+def test_a_failure_is_inconclusive_and_names_the_variable():
     found = search(shared_table_server(), lambda run: not run.sent(Total, value=3))
-    assert found.verdict is Verdict.BROKEN
+    assert found.verdict is Verdict.INCONCLUSIVE
     assert "Table.rows" in found.answer.headline
 
 

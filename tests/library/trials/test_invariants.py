@@ -455,6 +455,7 @@ def test_a_state_that_a_trial_of_a_generated_protocol_reaches_is_a_violation_for
 IMPATIENT = {"coordinator": commit.Coordinator, "p1": commit.Impatient, "p2": commit.Participant}
 
 
+@pytest.mark.in_ci("failover", "commit", "election")
 @pytest.mark.parametrize(
     ("nodes", "invariant", "system", "model"),
     [
