@@ -73,7 +73,8 @@ def test_a_crash_can_occur_between_two_storage_writes():
     violation = explore(Bank, clients=ONE_PING, invariants=money_is_conserved, crashes=1).violation
     assert violation is not None
     assert violation.schedule == "ada.invoke ada>n1.Ping@1"
-    assert [event.kind for event in violation.trace][-2:] == ["deliver", "crash"]
+    assert [event.kind for event in violation.trace][-3:] == ["deliver", "change", "crash"]
+    assert violation.trace[-2].body == {"storage['from']": ["10", "0"]}
     assert violation.trace[-1].detail == "SIGKILL during Ping, after storing 'from'"
 
 
