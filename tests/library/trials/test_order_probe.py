@@ -63,7 +63,6 @@ DEPENDENT = [
     "value = next(iter(self.members))",
     "value = list(self.groups['all'][0])[0]",
     "value = tuple(request.names)",
-    "value = list(graphlib.TopologicalSorter({'last': {'a', 'b', 'c'}}).static_order())",
     "value = first(self.storage['members'])",
     "value = first({peer for peer in self.peers})",
     "value = [*NAMES][0]",
@@ -84,6 +83,7 @@ DEPENDENT = [
     "if self.random.randrange(3) == 2:\n    value = first(self.members)",
     "self.began = time.time()\nvalue = first(self.members)",
     "if first(self.members) == 'n3':\n    value = 1",
+    "value = list(graphlib.TopologicalSorter({'last': {'a', 'b', 'c'}}).static_order())",
 ]
 LATE = [
     "if self.count == 1_500:\n    value = first(self.members)",
