@@ -165,7 +165,7 @@ def with_addresses(value: Any, clients: Collection[str], is_shared: Callable[[An
 
     def substitute(part: Any) -> Any:
         """Return the index of an object in `kept`, a table to copy instead of this part, or None to copy the part."""
-        kind = type(part)
+        kind: Any = type(part)
         if kind in _TABLES and _has_address(list(part), clients):
             factory = [part.default_factory] if kind is defaultdict else []
             return tables.setdefault(id(part), (part, searched_by_equality(kind)(*factory, part)))[1]
