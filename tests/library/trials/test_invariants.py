@@ -210,7 +210,7 @@ def test_a_long_report_keeps_the_write_that_the_invariant_read():
 
     report = Counterexample.as_it_is(Trial(1), Saver, invariants=is_below_limit).explain()
     assert "n1.ticks = 200 and n1.storage['limit'] = 200" in report.headline
-    assert any("storage['limit']" in step for step in report.steps)
+    assert any("storage['limit']" in row for row in report.steps)
 
 
 def test_the_trial_of_an_adversary_ends_at_a_violation_and_can_be_replayed():
