@@ -87,6 +87,7 @@ def headline_of(prop: Property, *events: tuple[Any, ...], seconds: float = 1.0) 
     for event in run:
         if "kind" in event.body.get("task", ()):  # A nested message is encoded together with its type.
             event.body["task"] = {"type": "Task", "body": event.body["task"]}
+    run = run.with_events(run.events)  # The changes above are to copies of the events.
     ada = Operation("ada", "n1", Wait(), 0.0, 1.0, "ok", Finished())
     result = prop.check(Run(run, History([ada]), {}, None, discover_types(*NODES.values()), seconds, NODES))
     assert (result.verdict is Verdict.HOLDS) == (not result.headline)
