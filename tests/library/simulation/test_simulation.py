@@ -210,6 +210,6 @@ def test_reading_the_trace_after_every_step_changes_neither_earlier_traces_nor_t
 
 def test_reading_the_trace_again_converts_only_the_new_events() -> None:
     world = Simulation(Election, n=3, seed=2)
-    first = world.trace[0]
+    first = world.trace._events[0]  # Indexing the trace would return a copy.
     world.wait(1.0)
-    assert world.trace[0] is first
+    assert world.trace._events[0] is first
