@@ -4,13 +4,17 @@ The library itself reads the plain events, which are faster, and in which a call
 """
 
 import re
+import sys
 from collections.abc import Collection, Mapping
 from dataclasses import fields
+from functools import lru_cache
 from operator import attrgetter
+from types import CodeType, FrameType
 from typing import Any
 
 from ds101.errors import Mistake
 from ds101.event import Event
+from ds101.introspection.bytecode import instructions_of
 from ds101.introspection.message_carrier import MessageCarrier, is_message_or_class
 from ds101.model.addresses import address_of, with_addresses
 from ds101.model.field_codecs import DecodeError
@@ -48,7 +52,30 @@ class TypeName(str):
     def __deepcopy__(self, memo: Any) -> TypeName:
         return self
 
-    __hash__ = str.__hash__
+    def __hash__(self) -> int:
+        if _is_searching_classes(sys._getframe(1)):
+            raise Mistake("A set or a dict cannot find `event.type` among classes. Use a tuple, as in `(Put, Get)`.")
+        return str.__hash__(self)
+
+
+def _is_searching_classes(frame: FrameType) -> bool:
+    """Return whether a frame is running an `in` whose right side has message classes, whose hashes would differ."""
+    for name in _container_names(frame.f_code, frame.f_lasti):
+        value = frame.f_locals.get(name, frame.f_globals.get(name))
+        if any(map(is_message_or_class, value if isinstance(value, set | frozenset | dict) else [value])):
+            return True
+    return False
+
+
+@lru_cache(1024)
+def _container_names(code: CodeType, offset: int) -> list[str]:
+    """Return the variables on the right side of the `in` at an offset, which is a name or a set display."""
+    *earlier, running = (step for step in instructions_of(code) if step.offset <= offset)
+    if running.opname != "CONTAINS_OP":
+        return []
+    container = earlier.pop()
+    operands = earlier[-container.argval :] if container.opname == "BUILD_SET" else [container]
+    return [step.argval for step in operands if isinstance(step.argval, str) and step.opname != "LOAD_CONST"]
 
 
 class AdaptedEvent(MessageCarrier, Event):

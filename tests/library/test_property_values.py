@@ -274,6 +274,23 @@ def test_messages_and_operations_mean_what_a_report_prints_whatever_another_prop
     assert not any(seen)
 
 
+REPLIES = frozenset({Reply, LateReply})
+
+
+def test_a_set_of_classes_refuses_the_type_of_an_event_instead_of_missing_it():
+    with Simulation(Server, n=1) as world:
+        world.run(TWO_CALLS)
+    [_, late] = world.trace.filter(types=[Reply], kinds=["send"])
+    labels = {LateReply: "late"}
+    for claim in (lambda: late.type in {Ask, LateReply}, lambda: late.type in REPLIES, lambda: late.type in labels):
+        with pytest.raises(Mistake, match="Use a tuple"):
+            claim()
+    names = {"LateReply"}
+    assert late.type in names
+    assert late.type in {Ask.__name__, LateReply.__name__}
+    assert Counter(event.type for event in world.trace if event.kind == "send")["LateReply"] == 1
+
+
 @pytest.mark.parametrize("runtime", [Simulation, Cluster])
 def test_the_events_of_a_trace_mean_what_a_report_prints(runtime, tmp_path):
     with runtime(Server, n=1) as world:
