@@ -7,7 +7,7 @@ it. The library tells records from messages by their classes, and always gets th
 import sys
 from functools import lru_cache
 from types import FrameType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ds101.introspection.user_code import belongs_to_user
 
@@ -56,12 +56,14 @@ class MessageCarrier:
         kind: Any = type(self)
         return _subclass_of_all(kind, *self._classes()) if is_called_by_user() else kind
 
-    def __getattr__(self, name: str) -> Any:
-        if not name.startswith("_") and is_called_by_user():
-            for message in filter(is_message_or_class, self._messages()):
-                if hasattr(message, name):
-                    return getattr(message, name)
-        raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}", name=name, obj=self)
+    if not TYPE_CHECKING:  # Otherwise, a type checker would accept any attribute of a record.
+
+        def __getattr__(self, name: str) -> Any:
+            if not name.startswith("_") and is_called_by_user():
+                for message in filter(is_message_or_class, self._messages()):
+                    if hasattr(message, name):
+                        return getattr(message, name)
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}", name=name, obj=self)
 
     def __reduce_ex__(self, protocol: Any) -> Any:
         if is_called_by_user():  # `pickle` refuses the usual form if `__class__` is not the real class.
