@@ -50,15 +50,15 @@ def check_copyable(where: str, value: Any) -> None:
 def _path_to(culprit: Any, value: Any) -> tuple[str, Any]:
     """Return the shortest path to a part of a value, such as `.rules[0].pick`, and the part to blame.
 
-    No expression names a set's member or a dict's key, so the path to one of those ends at its container. A world is
-    blamed as a whole, because the locks and threads inside it mean nothing to the user.
+    No expression names a set's member or a dict's key, so the path to one of those ends at its container. A world or a
+    node's storage is blamed as a whole, because the locks, threads and methods inside it mean nothing to the user.
     """
     queue = deque([("", value)])
     seen = {id(value): value}
     container = ""
     while queue:
         path, obj = queue.popleft()
-        if obj is culprit or is_world(obj):
+        if obj is culprit or is_world(obj) or _is_storage(obj):
             return path, obj
         if isinstance(obj, _SIMPLE) or _is_uncopyable(obj):
             continue
@@ -90,6 +90,8 @@ def _describe_uncopyable(culprit: Any) -> str:
         )
     if is_world(culprit):
         return f"a {type(culprit).__name__}. {advice_on_use('')}"
+    if _is_storage(culprit):
+        return "the node's storage, which can't be kept in its state. Pass `self.storage` to the method that needs it."
     if is_node(culprit):
         return "a node, which a node can't keep in its state. Pass the node as an argument to the method that needs it."
     if type(culprit).__module__ == "itertools":
@@ -102,6 +104,10 @@ def _describe_uncopyable(culprit: Any) -> str:
         f"{_with_article(culprit)}, which a node can't keep because it can't be copied, compared or sent. "
         "Keep plain data instead, such as numbers, strings, lists, dicts and messages."
     )
+
+
+def _is_storage(value: Any) -> bool:
+    return hasattr(type(value), "__ds101_storage__")  # This layer cannot import the class.
 
 
 def _with_article(value: Any) -> str:

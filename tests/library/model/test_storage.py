@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ds101 import Message, Mistake
+from ds101 import Message, Mistake, Node, explore
 from ds101.cluster.journal import Journal
 from ds101.introspection.pickler import dumps, dumps_if_plain
 from ds101.labs.lab13 import Entry as LogEntry
@@ -328,3 +328,17 @@ def test_a_large_value_that_has_changed_in_place_is_encoded_again():
         storage["outermost"] = entries
         assert storage["nested"][1].names[-1] == name
         assert storage["outermost"] == entries
+
+
+class Table:
+    def __init__(self, storage):
+        self.storage = storage
+
+
+def test_a_helper_that_keeps_the_storage_is_told_to_receive_it_as_an_argument():
+    class Keeper(Node):
+        def start(self):
+            self.table = Table(self.storage)
+
+    with pytest.raises(Mistake, match=r"self\.table\.storage holds the node's storage.* Pass `self\.storage`"):
+        explore(Keeper, 1, invariants=lambda view: True)
