@@ -187,7 +187,10 @@ def _resembles(first: Any, second: Any) -> bool:
     if {type(first), type(second)} == {int, str}:
         return str(first) == str(second)
     member, other = (first, second) if isinstance(first, Enum) else (second, first)
-    return isinstance(member, Enum) and other in (member.value, member.name, str(member.name).lower())
+    if not isinstance(member, Enum):
+        return False
+    as_printed = f"{type(member).__name__}.{member.name}"
+    return other in (member.value, member.name, str(member.name).lower(), as_printed)
 
 
 def check_field_names(names: Iterable[str], classes: Collection[type[Any]]) -> None:

@@ -53,7 +53,10 @@ def in_a_search(check):
 @pytest.mark.parametrize("engine", [in_trials, in_a_search])
 @pytest.mark.parametrize(
     "fields",
-    [{"status": 1}, {"pairs": (("a", "1"),)}, {"status": "done"}, {"pairs": [("a", 1)]}, {"pairs": (["a", 1],)}],
+    [
+        *({"status": status} for status in (1, "done", "Status.DONE")),
+        *({"pairs": pairs} for pairs in ((("a", "1"),), [("a", 1)], (["a", 1],))),
+    ],
 )
 def test_a_value_that_differs_from_a_field_only_in_its_type_is_refused(engine, fields):
     with pytest.raises(Mistake, match="the types differ"):
