@@ -7,7 +7,6 @@ is the same, so is its result.
 import io
 import pickle
 import re
-from bisect import insort
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
 from types import FunctionType
@@ -138,7 +137,7 @@ class SimulationView(View):
         envelopes = self._envelopes.setdefault(names, [])
         for kind, _, _, _, _, src, dst, name, body, _ in record.entries[self._scanned.get(names, 0) :]:
             if kind == "send" and (names is None or name in names):
-                insort(envelopes, Envelope(src, dst, name, body))  # The model checker uses this order too.
+                envelopes.append(Envelope(src, dst, name, body))
         self._scanned[names] = record.count
         return len(envelopes)
 

@@ -274,6 +274,39 @@ def test_messages_and_operations_mean_what_a_report_prints_whatever_another_prop
     assert not any(seen)
 
 
+class Countdown(Node):
+    def start(self):
+        self.count = 12
+
+    @on(Ask)
+    def ask(self, request, client):
+        self.count -= 1
+        self.send(client, Reply(self.count, [], {}))
+
+
+def counts_rise(view):
+    counts = [item.count for item in view.sent(Reply)]
+    return counts == sorted(counts)
+
+
+def counts_fall(view):
+    counts = [item.count for item in view.sent(Reply)]
+    return counts == sorted(counts, reverse=True)
+
+
+@pytest.mark.parametrize("search", [in_trials, after_each_event])
+def test_a_trial_lists_the_messages_in_the_order_in_which_they_were_sent(search):
+    workload = {"ada": ONE_CALL["ada"] * 11}  # The address ada.10 would be sorted before ada.2.
+    assert search(Countdown, counts_fall, workload).verdict is Verdict.HOLDS
+    assert search(Countdown, counts_rise, workload).verdict is Verdict.BROKEN
+
+
+@pytest.mark.parametrize("invariant", [counts_rise, counts_fall])
+def test_the_model_checker_refuses_a_property_that_depends_on_the_order_of_the_messages(invariant):
+    with pytest.raises(Mistake, match=f"{invariant.__name__} depends on the order of view.sent"):
+        in_a_search(Countdown, invariant)
+
+
 REPLIES = frozenset({Reply, LateReply})
 
 

@@ -12,11 +12,12 @@ from typing import Any
 from ds101.checks.result import CheckResult, checking_one_of_many
 from ds101.errors import Ds101Error, Mistake
 from ds101.explorer.invariants.counting_predicates import Copies, Evaluation, require_counts, trials_with_copies
-from ds101.explorer.invariants.view import Access, Key, Reader, StateReader, View
+from ds101.explorer.invariants.view import Access, Key, Reader, ReversedView, StateReader, View
 from ds101.explorer.probes.determinism import RestartSearch
 from ds101.explorer.probes.dict_order import DictOrderProbe
 from ds101.explorer.spaces.space import Fields, State
 from ds101.explorer.symmetry import Symmetry
+from ds101.model.mode import current_mode
 from ds101.verdict import Verdict
 
 PredicateFunction = Callable[[View], Any]
@@ -166,6 +167,16 @@ class MemoizedPredicate(Predicate):
                 sent |= key
         if sent:
             self._evaluations[state] = Evaluation(sent, answer.holds)
+        if sent.bit_count() > 1 and current_mode().probes_order:
+            self._refuse_use_of_order(state, answer)
+
+    def _refuse_use_of_order(self, state: State, answer: DecisionLeaf) -> None:
+        """Raise `Mistake` if the result depends on the order of `view.sent`, which a state does not record."""
+        if self._truth_in(ReversedView(self.reader, state)) is not answer.holds:
+            raise Mistake(
+                f"{self.name} depends on the order of view.sent, but explore does not record the order in which "
+                "messages were sent. Sort them by one of their fields, or let the node keep a list in an attribute."
+            )
 
     def _truth_in(self, view: View) -> bool | Mistake | None:
         try:

@@ -205,7 +205,8 @@ class View:
             **having: Field values that a message must have.
 
         Returns:
-            The matching messages, sorted by sender, receiver and type.
+            The matching messages. In a trial, they are in the order in which they were sent. The model checker does not
+            record that order, so it refuses a property that depends on it.
 
         Raises:
             Mistake: If there is no such message type or field, or if a value differs from a field's only in its type.
@@ -240,3 +241,10 @@ class View:
     def __repr__(self) -> str:
         down = [node for node in self.nodes if not self.is_up(node)]
         return f"<view of {', '.join(self.nodes)}{'; down: ' + ', '.join(down) if down else ''}>"
+
+
+class ReversedView(View):
+    """A view that lists the sent messages in the opposite order, which exposes a property that relies on the order."""
+
+    def sent(self, kind: type[Message] | str | None = None, **having: Any) -> Sequence[Sent]:
+        return super().sent(kind, **having)[::-1]
