@@ -10,6 +10,7 @@ The line may only use names that the user's session has, so it imports or spells
 import dataclasses
 import math
 import sys
+from enum import Enum
 from typing import Any
 
 import msgspec
@@ -80,6 +81,8 @@ class _Writer:
             return f"[{self.arguments(value, {})}]"
         if kind is tuple:
             return f"({self.arguments(value, {})}{',' if len(value) == 1 else ''})"
+        if isinstance(value, Enum) and value.name in kind.__members__:  # A combination of flags has no such name.
+            return f"{self.source(kind)}.{value.name}"
         if (fields := _fields(value)) is not None:
             return f"{self.source(kind)}({self.arguments((), fields)})"
         return self._name(value) or self._remember(value)

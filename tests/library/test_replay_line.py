@@ -5,11 +5,12 @@ import re
 import sys
 import types
 from html import unescape
+from http import HTTPStatus
 
 import pytest
 
 from ds101.errors import Mistake
-from ds101.replay_line import remembered
+from ds101.replay_line import remembered, replay_line
 
 NOTEBOOK = """
 from ds101 import Message, Node, explore, on
@@ -143,3 +144,8 @@ def test_an_undelivered_message_is_listed_but_is_not_a_step(cell):
     assert violation.steps == 1
     assert "has 4 events." in str(violation)
     assert re.search(r"\n +b → n1 +Sell.*still on its way", str(violation))
+
+
+def test_a_replay_line_spells_out_an_enum_member_so_that_another_process_can_run_it():
+    line = replay_line("builtins", "int", HTTPStatus.OK)
+    assert line == "from builtins import int; from http import HTTPStatus; int(HTTPStatus.OK)"
