@@ -207,7 +207,8 @@ def _failure(value: Any, error: Exception) -> str:
 @lru_cache(maxsize=256)
 def _declared_names(kind: type) -> tuple[str, ...]:
     slots = (name for base in kind.__mro__ for name in own_slots(base))
-    return (*getattr(kind, "_fields", ()), *slots)
+    # Special names hold a library's bookkeeping, which would crowd out the fields.
+    return (*getattr(kind, "_fields", ()), *(name for name in slots if not name.startswith("__")))
 
 
 def _repr_with_sorted_sets(value: Any) -> str:

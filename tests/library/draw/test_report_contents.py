@@ -6,6 +6,7 @@ from enum import Enum
 from typing import NamedTuple
 
 import pytest
+from pydantic import BaseModel
 
 from ds101 import Call, Cluster, Message, Node, Simulation, Timer, Trace, explore, on
 from ds101.debugger import record
@@ -316,3 +317,10 @@ def test_a_report_names_only_the_client_if_the_address_is_merely_for_the_reply(n
 def test_the_debugger_names_the_calls_by_the_same_rule(node, sender):
     recording = record(lambda: two_calls(node, watch=False))
     assert f"n1 receives Ask from {sender}" in [stop.title for stop in stops_of(recording)]
+
+
+def test_a_librarys_bookkeeping_does_not_crowd_out_the_fields_of_a_record():
+    class Order(BaseModel):
+        number: int
+
+    assert stable_repr([Order(number=1)]) == "[Order(number=1)]"
