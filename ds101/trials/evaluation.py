@@ -48,7 +48,8 @@ def evaluate(check: Check, run: Run) -> CheckResult:
             raise
         raise Mistake(
             f"{name} reads .{error.name}, which an invariant's view has, but a check receives a finished Run. "
-            "Pass the function as invariants=, and leave out the check."
+            "If the property must be true in every state, pass the function as invariants=. "
+            "If it concerns only the end of a run, read run.states, run.sent or run.history."
         ) from error
     except NothingChecked as error:  # Other trials may still give the check something to verify.
         returned = CheckResult(Verdict.INCONCLUSIVE, str(error), unseen=True)
