@@ -335,7 +335,7 @@ class Table:
         self.storage = storage
 
 
-def test_a_helper_that_keeps_the_storage_is_told_to_receive_it_as_an_argument():
+def test_the_error_for_a_helper_that_keeps_the_storage_says_to_pass_it_as_an_argument():
     class Keeper(Node):
         def start(self):
             self.table = Table(self.storage)
