@@ -123,13 +123,13 @@ def test_shift_enter_checks_the_final_project_after_any_edit(jupyterlab):
     protocol, model = (chapter.sources[chapter.index(line)] for line in ("class ShoppingList", "def my_check"))
     chapter.enter("class ShoppingList")
     chapter.check(f"{protocol}\n")
-    expect(chapter.panel.locator(".ds101-card-headline")).to_contain_text("While the server is running")
+    expect(chapter.panel.locator(".ds101-card-headline")).to_contain_text("is on a running server")
     expect(chapter.panel.get_by_text("Debugger", exact=True)).to_be_visible()
 
     chapter.write(protocol.replace("ShoppingList", "Basket"))
     cell = chapter.enter("def my_check")
-    chapter.check(model.replace("ShoppingList", "Basket").replace("the server is running", "n1 is up"))
-    expect(cell.locator(".ds101-card-headline")).to_contain_text("While n1 is up")
+    chapter.check(model.replace("ShoppingList", "Basket").replace("a running server", "a live node"))
+    expect(cell.locator(".ds101-card-headline")).to_contain_text("is on a live node")
 
     chapter.enter("class ShoppingList")
     durable = protocol.replace("set()", 'set(self.storage.get("items", ()))').replace("ShoppingList", "Basket")
