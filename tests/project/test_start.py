@@ -25,7 +25,6 @@ from unittest.mock import Mock
 import pytest
 from paths import ROOT
 
-from autograder.course_folder.clone import instructor_entries
 from ds101.student_copy.start import TEACHING_FILES
 
 WAITING = "Another start.py is preparing this folder. Waiting for it to finish.\n"
@@ -250,7 +249,10 @@ def test_a_start_continues_without_the_lock_if_it_cannot_create_the_file(tmp_pat
         pass
 
 
+@pytest.mark.needs("posix")
 def test_the_lock_is_not_taken_for_an_instructors_file(tmp_path):
+    from autograder.course_folder.clone import instructor_entries  # Windows cannot import the grader.
+
     script = runpy.run_path(shutil.copy(ROOT / "start.py", tmp_path))
     script["MUTEX"].touch()
     assert list(instructor_entries(tmp_path)) == []
