@@ -302,6 +302,11 @@ def _rule(row: Mapping[str, str], due: datetime | None, lab_rule: DeadlineRule |
     base = lab_rule or DeadlineRule(datetime.min, max_late_days=late_days)
     if (max_late_days := _number(row, "max_late_days", base.max_late_days, MAX_LATE_DAYS)) % 1:
         raise CourseError(f'max_late_days is "{row["max_late_days"]}", but it must be a whole number.')
+    if row["student"] and max_late_days > late_days:
+        raise CourseError(
+            f"max_late_days is {row['max_late_days']}, but it is only a limit, and each student has {late_days} for "
+            f"the course. To give {row['student']} more time, leave it empty and enter a later due date."
+        )
     zone = _zone(row["timezone"]) if row["timezone"] else (due and due.tzinfo) or base.local_zone
     try:
         due_in_utc = _in_utc(due, zone) if due else base.due

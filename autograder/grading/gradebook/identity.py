@@ -173,6 +173,25 @@ class CollectionTime(Record, eq=False):
     time: Mapped[datetime]  # In UTC.
 
 
+class CanvasDownload(Record, eq=False):
+    """What a Canvas archive contained. The times are in UTC."""
+
+    __tablename__ = "ds101_canvas_downloads"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    read: Mapped[datetime] = mapped_column(primary_key=True)  # When its files had been collected.
+    saved: Mapped[datetime]  # The date of the file.
+    newest: Mapped[int] = mapped_column(BigInteger)  # Its largest attachment ID.
+    submitters: Mapped[list[str]] = mapped_column(JSON)
+
+
+class ConfirmedDeadline(Record, eq=False):
+    """A due date, in UTC, that the instructor has confirmed although every submission is later."""
+
+    __tablename__ = "ds101_confirmed_deadlines"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    due: Mapped[datetime] = mapped_column(primary_key=True)
+
+
 class Discarded(PerSubmitter, eq=False):
     """An upload that the instructor has decided not to count. It is skipped until its files change."""
 
@@ -201,7 +220,7 @@ class GroupCopy(Record, eq=False):
 
 
 class SharedEntry(Record, eq=False):
-    """The value of one of nbgrader's grades or comments when it was last shared within a group."""
+    """The value of a grade, a comment or a submission time when it was last shared within a group."""
 
     __tablename__ = "ds101_shared_entries"
     id: Mapped[str] = mapped_column(String(32), primary_key=True)

@@ -12,6 +12,9 @@
 - hold_warnings.py        warns about those holds
 - late_days.py            keeps the accounts of free late days
 - late_uploads.py         finds out how late a version without a certain time may be
+- canvas_downloads.py     finds the uploads that are late although Canvas did not mark them
+- group_times.py          gives a whole group the time that was written for one member
+- all_late.py             holds the penalties of a class in which every submission is late
 - safe_files.py           reads untrusted folders
 - repository_files.py     finds a lab's files in a copy of the whole student bundle
 - notebook_matching.py    matches submitted files to the notebooks of a lab that has several

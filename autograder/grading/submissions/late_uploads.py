@@ -16,6 +16,7 @@ from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.identity import CollectionTime, Directory, Upload
 from autograder.grading.gradebook.late_penalty import days_late
 from autograder.grading.gradebook.submission_times import first_graded, time_under
+from autograder.grading.submissions.canvas_downloads import is_known_late
 from autograder.grading.submissions.history import LATEST, read_history, version_folder
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
 from autograder.grading.submissions.time_record import is_overridden, read_record
@@ -46,7 +47,8 @@ def time_range(
     history = read_history(course, student, lab)
     version = history.versions[name]
     upload = directory.upload_of(lab, student) if name == LATEST else None
-    if (upload or version).is_on_time and not text:
+    attachment = upload.attachment if upload else version.order
+    if (upload or version).is_on_time and not text and not is_known_late(directory, rule, lab, attachment):
         return None, None
     graded_at = first_graded(directory.session, graded) if graded and name == history.counted else None
     collected = collection_time(directory, upload) if upload else None

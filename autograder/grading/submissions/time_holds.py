@@ -8,7 +8,7 @@ from pathlib import Path
 from nbgrader.api import SubmittedAssignment
 
 from autograder.grading.course import Course, short_name
-from autograder.grading.gradebook.deadlines import Deadlines
+from autograder.grading.gradebook.deadlines import FILE, Deadlines
 from autograder.grading.gradebook.identity import Directory
 from autograder.grading.gradebook.late_penalty import lateness
 from autograder.grading.gradebook.nbgrader_penalties import has_penalty_plugin
@@ -16,8 +16,10 @@ from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.submission_times import current_time, first_graded
 from autograder.grading.parsing.archive_names import MOODLE
 from autograder.grading.parsing.names import mentions_lab
+from autograder.grading.submissions.all_late import all_late_holds
 from autograder.grading.submissions.attempts import UNKNOWN
 from autograder.grading.submissions.best_version import version_doubt
+from autograder.grading.submissions.group_times import unshared_times
 from autograder.grading.submissions.history import read_history, version_folder
 from autograder.grading.submissions.late_uploads import time_range
 from autograder.grading.submissions.lms_times import Change, pending_changes
@@ -30,9 +32,12 @@ def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str) -> dict
     changes = defaultdict(list)
     for change in pending_changes(directory, deadlines, lab):
         changes[change.student].append(change)
-    doubts = {}
+    doubts = all_late_holds(directory, deadlines, lab)
+    unshared = {student for time in unshared_times(directory, lab) for student in time.outdated.values()}
     for submission in submissions_of(directory.session, lab):
         time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
+        if submission.student_id in unshared:
+            time_doubt = f"The group's submission time has changed. Run `ds101 grade {short_name(lab)}`."
         if reason := version_doubt(directory, deadlines, submission) or time_doubt:
             doubts[submission.student_id] = reason
     return doubts
@@ -105,6 +110,11 @@ def _time_doubt(
     upload = directory.upload_of(lab, student)
     if upload and upload.late:
         return f"Canvas marked the submission late, but its time is unknown. {write}"
+    if upload and upload.is_on_time and not stated:
+        return (
+            "The work was missing from a download after the deadline, but Canvas did not mark it late. Check that "
+            f"Canvas and {FILE} have the same due date and extensions. {write}"
+        )
     if first_graded(directory.session, submission) is None:
         return ""  # A grade from before 2.0 keeps its time, even an unknown one.
     if earliest:
