@@ -90,7 +90,7 @@ def set_shown_work(session: Session, key: str, student: str, work: Work) -> None
     upsert(session, SHOWN_WORK, {"lab": key, "student": student, "digest": work.digest, "answers": work.answers})
 
 
-def work_under(session: Session, grade: Grade) -> str:
+def work_under(session: Session, grade: Grade | Comment) -> str:
     """Return the hash of the work that a row belongs to, or an empty string if it is not recorded."""
     if not inspect(session.connection()).has_table(SHOWN_WORK.name):  # Formgrader may be the first to open a course.
         return ""

@@ -2,7 +2,7 @@
 
 - generation.py           keeps `nbgrader generate_assignment` from losing a released assignment
 - formgrader_dates.py     makes formgrader show the due dates before a lab is graded
-- formgrader_edits.py     holds the points from a formgrader tab that shows another version
+- formgrader_edits.py     refuses what is entered in a formgrader tab that shows outdated work or grades
 - nbgrader_feedback.py    updates the late penalties and group grades before nbgrader generates feedback
 - nbgrader_regrades.py    keeps `nbgrader autograde` from replacing grades that older checks computed
 - nbgrader_timestamps.py  makes nbgrader read submission times as ds101 does

@@ -7,6 +7,7 @@ import subprocess
 import sys
 import tarfile
 from contextlib import suppress
+from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 import pytest
@@ -111,21 +112,49 @@ def formgrader(course):
 
 
 @pytest.mark.extended
-def test_points_from_a_formgrader_tab_that_shows_another_version_are_held(course, formgrader):
+def test_an_outdated_formgrader_tab_saves_nothing_on_other_work_and_brings_nothing_back(course, formgrader):
     def open_tab():
         with Gradebook(course.db_url) as book:
             notebook = book.find_submission_notebook(LAB, LAB, "ada").id
-        return {grade["name"]: grade for grade in formgrader(f"grades?submission_id={notebook}")}
+        rows = {kind: formgrader(f"{kind}s?submission_id={notebook}") for kind in ("grade", "comment")}
+        return {(kind, row["name"]): row for kind in rows for row in rows[kind]}
 
-    def is_held_after_entering(tab, name):
-        tab[name] = formgrader(f"grade/{tab[name]['id']}", tab[name] | {"manual_score": 1})
-        assert scores(course)["ada", name][1:] == (1, tab[name]["needs_manual_grade"])
-        return tab[name]["needs_manual_grade"]
+    def saves(tab, name, *, gets_reply=True, **typed):
+        kind = "comment" if "manual_comment" in typed else "grade"
+        row = tab[kind, name]
+        try:
+            reply = formgrader(f"{kind}/{row['id']}", row | typed)
+        except HTTPError as error:
+            error.close()
+            assert error.code == 409
+            return False
+        row |= reply if gets_reply else {}
+        return True
 
     resubmit(course, "One")
-    old_tab = open_tab()
+    tab = open_tab()
     resubmit(course, "One", " code")
-    assert not is_held_after_entering(old_tab, QUESTION)
-    assert is_held_after_entering(old_tab, CHECK)
-    assert is_held_after_entering(old_tab, CHECK)
-    assert not is_held_after_entering(open_tab(), CHECK)
+    assert not saves(tab, CHECK, manual_score="1")
+    assert not saves(tab, CHECK, extra_credit="1")
+    assert scores(course)["ada", CHECK] == (0, None, False)
+    # The answer is unchanged, and a tab's own saves do not make it outdated.
+    assert saves(tab, QUESTION, manual_score="1", gets_reply=False)
+    assert saves(tab, QUESTION, manual_score="2")
+    assert saves(tab, QUESTION, manual_comment="Old")
+
+    other_tab = open_tab()
+    assert saves(other_tab, QUESTION, manual_score="0")
+    assert saves(other_tab, QUESTION, manual_comment="New")
+    assert not saves(tab, QUESTION, manual_score="2")  # Resolve sends the points that the tab shows.
+    assert not saves(tab, QUESTION, manual_comment="Old, and more")
+    assert saves(tab, QUESTION, manual_score="2", extra_credit="0.5")
+    assert (tab["grade", QUESTION]["manual_score"], tab["grade", QUESTION]["extra_credit"]) == (0, 0.5)
+    assert stored(course, "ada") == (0, "New", False)
+
+    tab = open_tab()
+    resubmit(course, "Two", " code")
+    assert not saves(tab, QUESTION, manual_comment="About the old answer")
+    assert not saves(tab, QUESTION, extra_credit="1")
+    assert stored(course, "ada") == (0, "New", True)
+    assert saves(open_tab(), QUESTION, manual_score="1")
+    assert stored(course, "ada") == (1, "New", False)
