@@ -63,6 +63,13 @@ class GitHubAccount(Record, eq=False):
     student: Mapped[str] = mapped_column(String(128))
 
 
+class NamedAccount(Record, eq=False):
+    """A GitHub username that a roster linked to a student only by name, so that it merely proposes a match."""
+
+    __tablename__ = "ds101_named_accounts"
+    username: Mapped[str] = mapped_column(String(128), primary_key=True)
+
+
 class PerSubmitter(Record, eq=False):
     """A row about one of the submitters in a lab's archives."""
 
@@ -115,6 +122,13 @@ class Upload(PerSubmitter, eq=False):
             return f'"{safe_id(self.name)}" ({self.system} {self.number})'
         kind = "Moodle number" if self.system == MOODLE else f"{self.system} ID"
         return f'"{safe_id(self.name)}" ({kind} {self.number})'
+
+
+class Submitter(PerSubmitter, eq=False):
+    """Who submitted an upload, once a key or the instructor has confirmed it. Releases up to 2.1 wrote no rows."""
+
+    __tablename__ = "ds101_submitters"
+    student: Mapped[str] = mapped_column(Text, default="")
 
 
 class Participant(Record, eq=False):
@@ -272,6 +286,7 @@ class Directory:
         self.students: dict[str, Student] = {student.id: student for student in session.scalars(select(Student))}
         self.listings = {listing.student: listing for listing in session.scalars(select(Listing))}
         self.uploads = list(session.scalars(select(Upload).order_by(Upload.lab, Upload.number)))
+        self.submitters = {(row.lab, row.system, row.number): row for row in session.scalars(select(Submitter))}
 
     def is_listed(self, student_id: str) -> bool:
         """Return whether a student is on the class list, as opposed to being a placeholder."""
@@ -307,6 +322,14 @@ class Directory:
     def receipt(self, upload: Upload) -> Receipt | None:
         """Return what the archive stated about an upload, if anything."""
         return self.session.get(Receipt, (upload.lab, upload.system, upload.number))
+
+    def submitter(self, upload: Upload) -> Submitter:
+        """Return the row that says who submitted an upload, creating an unconfirmed one if there is none."""
+        key = upload.lab, upload.system, upload.number
+        if key not in self.submitters:
+            self.submitters[key] = Submitter(*key)
+            self.session.add(self.submitters[key])
+        return self.submitters[key]
 
     def observe(self, row: Observation) -> None:
         """Add an observation, unless the same file has been read before."""
