@@ -22,8 +22,7 @@ def hold_warnings(course: Course, lab: str = "") -> list[str]:
     warnings = []
     term = Term(course)
     for name in [lab] if lab else course.labs():
-        # Only the choice of a version depends on the free late days, which are slow to work out.
-        deadlines = term.deadlines(name) if course.counts_best else term.rules
+        deadlines = term.deadlines(name)
         with open_directory(course) as directory:
             for student, reason in doubtful_times(directory, deadlines, name).items():
                 held[name, for_any_student(reason, student)].append(student)
