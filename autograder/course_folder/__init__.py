@@ -12,6 +12,7 @@ does not use the material.
 - record.py          `ds101-course.json`, which marks a course folder and records the newest release used
 - last_used.py       the release that each user last ran in the folder, from which an upgrade is noticed
 - status.py          the upgrade report; stale_grades.py lists the grades in it
+- tracked_deadlines.py   copies the class's deadlines into the file that git tracks
 - snapshot.py        consistent copies of a SQLite gradebook
 - moving.py          `ds101 init --from`, which copies a course out of a clone
 - clone.py           the release, the settings and the instructor's files of a clone

@@ -20,6 +20,7 @@ from autograder.grading.parsing.spreadsheet import Table, column_key, read_table
 from ds101.text import plural
 
 FILE = "deadlines.csv"
+CLASS_FILE = "class-deadlines.csv"  # the copy of the class's rows that git tracks in a course folder
 RULE_COLUMNS = ("due", "time", "grace_minutes", "percent_per_day", "max_percent", "max_late_days")
 COLUMNS = ("lab", "student", *RULE_COLUMNS, "timezone", "status")
 EXCUSED, WITHHELD = "excused", "withheld"
@@ -150,6 +151,11 @@ def parse_deadlines(course: Course) -> Deadlines:
     try:
         table = read_table(course.root / FILE, COLUMNS, ALIASES, may_guess=True)
     except FileNotFoundError:
+        if (course.root / CLASS_FILE).exists():
+            raise CourseError(
+                f"{FILE} is missing. Restore it from your backup. In a new clone, run `ds101 init .`, which copies "
+                f"the class's deadlines from {CLASS_FILE}, without the students' extensions and statuses."
+            ) from None
         return Deadlines({}, is_optional=course.is_ordinary)
     except OSError as error:
         raise CourseError(f"{FILE} cannot be read ({error.strerror}). Check its permissions.") from error

@@ -8,7 +8,6 @@ from autograder.grading.course import CourseError, open_course
 pytestmark = pytest.mark.grading
 TRACKED = [
     ".gitignore",
-    "deadlines.csv",
     "ds101-course.json",
     "my-labs/README.md",
     "my_course.py",
