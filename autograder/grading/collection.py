@@ -6,6 +6,7 @@ import shutil
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -120,20 +121,22 @@ class Collect(ExchangeCollect):
         return attempt.time != earlier_time if self.before_duedate else attempt.time > earlier_time
 
     def _collect_earlier(self, student: str, attempts: list[Attempt]) -> None:
-        """Keep the attempts before the latest one, because the instructor may decide that the best one counts."""
+        """Keep the attempts before the latest one, which count if the latest is past the cutoff or not the best."""
         course, lab = Course.of(self.config), self.coursedir.assignment_id
         latest = latest_attempt(attempts)
         for attempt in {attempt.work: attempt for attempt in attempts if attempt.time < latest.time}.values():
             if attempt.work != latest.work:
                 first, record = first_attempt(attempt, attempts), time_record(attempt, attempts)
                 with self._staged(first, record, course.folder("submitted")) as staging:
-                    add_earlier_version(course, student, lab, staging)
+                    add_earlier_version(course, student, lab, staging, order=_order(min(attempt.claimed, attempt.time)))
 
     def _copy(self, attempt: Attempt, record: TimeRecord, folder: Path) -> None:
         """Copy an attempt into a student's folder, and set aside any earlier submission."""
         with self._staged(attempt, record, folder.parent.parent) as staging:
             if folder.is_dir():
-                supersede(Course.of(self.config), folder.parent.name, folder.name)
+                earlier = read_record(folder)
+                order = _order(earlier and (earlier.claimed or earlier.time))
+                supersede(Course.of(self.config), folder.parent.name, folder.name, order=order)
             folder.parent.mkdir(exist_ok=True)
             staging.rename(folder)
 
@@ -178,6 +181,10 @@ def _corrects_time(folder: Path, record: TimeRecord, latest: Attempt, attempts: 
     is_now_confirmed = not earlier.is_complete and latest.is_confirmed and record.attempt == earlier.attempt
     is_earlier = first_attempt(latest, attempts).time < earlier.time and record.attempt != earlier.attempt
     return is_new_forgery or is_now_confirmed or is_earlier
+
+
+def _order(time: datetime | None) -> int:
+    return ((time or UNKNOWN) - UNKNOWN) // timedelta(microseconds=1)
 
 
 def _owner(path: Path) -> str:

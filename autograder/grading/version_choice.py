@@ -1,28 +1,39 @@
-"""The step of `ds101 grade` that scores a student's other submissions, and makes the right one count.
+"""The step of `ds101 grade` that makes the right one of a student's submissions count.
 
-The scores of the other versions stay out of the gradebook, so a version that loses never disturbs a grader's entries.
+If the best counts, the other versions are scored outside the gradebook, so one that loses never disturbs a grader.
 """
 
+import shlex
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from hashlib import sha256
 
 from msgspec.structs import replace
 
 from autograder.grading.assignments.source import Source
+from autograder.grading.course import short_name
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.group_grades import share_grades
-from autograder.grading.gradebook.identity import open_directory
+from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.score_validation import question_key
 from autograder.grading.gradebook.submission_times import first_graded
 from autograder.grading.interrupts import raise_if_interrupted
 from autograder.grading.lms.placement import folder_errors
-from autograder.grading.submissions.best_version import rank_versions, recorded_scores, version_doubt, work_of
-from autograder.grading.submissions.history import LATEST, History, Score, read_history, version_folder, write_history
+from autograder.grading.submissions.best_version import (
+    rank_by_date,
+    rank_by_score,
+    recorded_scores,
+    version_doubt,
+    work_of,
+)
+from autograder.grading.submissions.history import History, Score, read_history, version_folder, write_history
 from autograder.grading.submissions.prepare import Prepared, Refused, prepare, submission_of
 from autograder.grading.workers.interface import RESUME_HINT, ClusterError, NoResult, Workers
 from autograder.jobs import Result
+
+AFTER_CUTOFF = "The late penalty would reduce the latest one to zero, so that counts only if you grant an extension."
 
 
 def choose_versions(
@@ -30,36 +41,37 @@ def choose_versions(
     deadlines: Deadlines,
     students: Sequence[str],
     workers: Callable[[], Workers],
-    *,
-    rescore: bool,
+    confirm: Callable[[dict[str, str]], None] | None,
 ) -> tuple[list[str], set[str]]:
     """Record which version counts for each student.
 
     Args:
         sources: The notebooks of the lab.
         deadlines: The course's deadlines.
-        students: The students. The versions that have counted so far must have been graded.
+        students: The students. If the best counts, the versions that have counted so far must have been graded.
         workers: Starts the workers, if any version needs to run.
-        rescore: Whether to also run the versions that have a score.
+        confirm: Makes this a regrade, which also runs the versions that have a score. It receives the new choices by
+            student, and raises an exception if nothing may be saved.
 
     Returns:
         The students for whom another version counts now, and those for whom any version ran.
     """
-    course, lab = sources[0].course, sources[0].lab
-    histories = {student: read_history(course, student, lab) for student in students}
-    histories = {student: history for student, history in histories.items() if len(history.versions) > 1}
+    course, lab, regrade = sources[0].course, sources[0].lab, confirm is not None
+    histories = _resubmissions(sources[0], students)
     if histories and course.counts_best:
         share_grades(course, lab)  # A member who has just joined must be ranked with the group's decisions.
-    changed = []
     with folder_errors():
-        scored = _score_other_versions(sources, histories, workers, rescore) if course.counts_best else set()
-        for student, history in histories.items():
-            chosen = _best(sources, deadlines, student, history) if course.counts_best else LATEST
-            if chosen != history.counted:
-                history.counted = chosen
-                write_history(course, student, lab, history)
-                changed.append(student)
-    return changed, scored
+        scored = _score_other_versions(sources, histories, workers, regrade) if course.counts_best else set()
+        choose = _best if course.counts_best else partial(_latest, regrade=regrade)
+        with open_directory(course) as directory:
+            chosen = {name: choose(directory, sources, deadlines, name, history) for name, history in histories.items()}
+        changes = {student: name for student, name in chosen.items() if name != histories[student].counted}
+        if confirm:
+            confirm(changes)
+        for student in scored.union(changes):
+            histories[student].counted = chosen[student]
+            write_history(course, student, lab, histories[student])
+    return list(changes), scored
 
 
 def unchosen(source: Source, deadlines: Deadlines, students: Sequence[str]) -> list[str]:
@@ -71,39 +83,57 @@ def unchosen(source: Source, deadlines: Deadlines, students: Sequence[str]) -> l
         return [row.student_id for row in rows if version_doubt(directory, deadlines, row)]
 
 
-def earlier_version_notes(source: Source, students: Sequence[str]) -> Iterator[str]:
-    """Yield a message about each student whose grade is not for the latest submission."""
-    course = source.course
-    for student in students:
-        if name := read_history(course, student, source.lab).counted:
-            folder = version_folder(course, student, name).relative_to(course.root)
-            yield f"{student}: an earlier submission counts, which is in {folder}."
-
-
-def _best(sources: Sequence[Source], deadlines: Deadlines, student: str, history: History) -> str:
-    """Return the version that should count, and remember the score of the one that has counted so far."""
-    course, lab = sources[0].course, sources[0].lab
+def version_notes(source: Source, deadlines: Deadlines, students: Sequence[str]) -> Iterator[str]:
+    """Yield a message about each student whose grade is not for the latest submission, or should not be."""
+    course, lab = source.course, source.lab
     with open_directory(course) as directory:
-        submissions = submissions_of(directory.session, lab, student)
-        if not submissions:
-            return history.counted
-        ranks = rank_versions(directory, deadlines, submissions[0], history)
-        scores = recorded_scores(directory, submissions[0])
-        version = history.versions[history.counted]
-        version.seen = min(filter(None, [version.seen, first_graded(directory.session, submissions[0]), now()]))
+        for student, history in _resubmissions(source, students).items():
+            if history.counted:
+                folder = version_folder(course, student, history.counted).relative_to(course.root)
+                reason = "It has the best score after any late penalty." if course.counts_best else AFTER_CUTOFF
+                yield f"{student}: an earlier submission counts, which is in {folder}. {reason}"
+            elif not course.counts_best and _latest(directory, [source], deadlines, student, history, regrade=True):
+                command = f"ds101 grade {short_name(lab)} --student {shlex.quote(student)}"
+                yield f"{student}: the late penalty is 100%. To count an earlier submission instead, run `{command}`."
+
+
+def _resubmissions(source: Source, students: Sequence[str]) -> dict[str, History]:
+    histories = {student: read_history(source.course, student, source.lab) for student in students}
+    return {student: history for student, history in histories.items() if len(history.versions) > 1}
+
+
+def _latest(
+    directory: Directory, sources: Sequence[Source], deadlines: Deadlines, student: str, history: History, regrade: bool
+) -> str:
+    """Return the latest version that may earn points, or else the latest."""
+    ranks = rank_by_date(directory, deadlines, sources[0].lab, student, history, regrade=regrade)
+    return max(ranks, key=ranks.__getitem__)
+
+
+def _best(directory: Directory, sources: Sequence[Source], deadlines: Deadlines, student: str, history: History) -> str:
+    """Return the version that should count, and remember the score of the one that it replaces."""
+    course, lab = sources[0].course, sources[0].lab
+    submissions = submissions_of(directory.session, lab, student)
+    if not submissions:
+        return history.counted
+    ranks = rank_by_score(directory, deadlines, submissions[0], history)
+    best = max(ranks, key=ranks.__getitem__)
+    # A switch gives the graders other answers to read, so it waits until the time shows that it is needed.
+    if best == history.counted or not ranks[best].has_time:
+        return history.counted
+    version, scores = history.versions[history.counted], recorded_scores(directory, submissions[0])
+    version.seen = min(filter(None, [version.seen, first_graded(directory.session, submissions[0]), now()]))
     version.work = work_of(course, student, lab, history.counted)
     version.scores = {
         source.notebook_name: replace(scores[source.notebook_name], basis=_basis(source)) for source in sources
     }
-    best = max(ranks, key=ranks.__getitem__)
-    # A switch gives the graders other answers to read, so it waits until the time shows that it is needed.
-    return best if ranks[best].has_time else history.counted
+    return best
 
 
 def _score_other_versions(
     sources: Sequence[Source], histories: dict[str, History], workers: Callable[[], Workers], rescore: bool
 ) -> set[str]:
-    """Score the versions that do not count, and return their students. Each score is saved once it is complete."""
+    """Score the versions that do not count, and return their students. Only a regrade waits to save them."""
     course, lab = sources[0].course, sources[0].lab
     bases = {source.notebook_name: _basis(source) for source in sources}
 
@@ -126,7 +156,8 @@ def _score_other_versions(
             if work != version.work:
                 version.work, version.seen = work, now()
             version.scores = {notebook: by_student[student] for notebook, by_student in scores.items()}
-            write_history(course, student, lab, histories[student])
+            if not rescore:
+                write_history(course, student, lab, histories[student])
     return students
 
 

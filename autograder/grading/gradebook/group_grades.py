@@ -17,6 +17,7 @@ from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import SharedEntry, open_directory
 from autograder.grading.gradebook.judgments import share_stored, shown_digests
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.submissions.history import read_history
 
 EMPTY = "null"
 
@@ -53,7 +54,9 @@ def share_grades(course: Course, lab: str) -> list[str]:
                     "that file with --overwrite. You can also enter it for any member in formgrader."
                 )
         for members in sorted(set(partners.values())):
-            if len({digests[member] for member in members if member in digests}) > 1:
+            # An upload can be past the cutoff for only some members, whose earlier version then counts.
+            compared = [name for name in members if course.counts_best or not read_history(course, name, lab).counted]
+            if len({digests[member] for member in compared if member in digests}) > 1:
                 problems.append(
                     f"{lab}: {', '.join(members)} are a group, but were graded on different files. "
                     f"Run `ds101 grade {lab}` to see how to choose one submission."

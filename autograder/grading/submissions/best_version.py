@@ -1,4 +1,4 @@
-"""Decide which version of a submission counts: the latest, or the one with the best autograded score after its penalty.
+"""Decide which version counts: the latest that its penalty does not reduce to zero, or the best after its penalty.
 
 A version is ranked by the most that it can earn. If an undecided check or an unknown time could make it the best, the
 grade is therefore held until the instructor has settled that.
@@ -14,14 +14,15 @@ from nbgrader.api import SubmittedAssignment, SubmittedNotebook
 from sqlalchemy.orm import object_session
 
 from autograder.grading.course import Course, short_name
-from autograder.grading.gradebook.database import read_results
+from autograder.grading.gradebook.database import graded_before, read_results
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.identity import Directory
 from autograder.grading.gradebook.judgments import Judgment, judgment_of
 from autograder.grading.gradebook.late_penalty import Charge, charge, days_late
 from autograder.grading.gradebook.nbgrader_penalties import plugin_penalty
+from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.submissions.history import LATEST, History, Score, read_history, version_folder
-from autograder.grading.submissions.late_days import unsettled_reason
+from autograder.grading.submissions.late_days import all_excused, unsettled_reason
 from autograder.grading.submissions.late_uploads import time_range
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
 
@@ -45,10 +46,31 @@ class Rank(NamedTuple):
     least_value: Value  # with the fewest free late days instead; this never decides
 
 
-def rank_versions(
+def rank_by_date(
+    directory: Directory, deadlines: Deadlines, lab: str, student: str, history: History, *, regrade: bool = False
+) -> dict[str, Rank]:
+    """Return the rank of each version if the latest counts. This needs no scores, so no version has to run.
+
+    Each member of a group is ranked alone, so that one member's extension neither is lost nor costs another the grade.
+    """
+    ranks, submission = {}, next(iter(submissions_of(directory.session, lab, student)), None)
+    value = partial(_value, directory.course, deadlines, lab, submission, [student], {})
+    for position, name in enumerate(history.versions):
+        earliest, latest = time_range(directory, deadlines.rule(lab, student), lab, student, name, submission)
+        shares = [value(earliest, choose_balance).kept_share for choose_balance in (max, min)]
+        is_excused = min(shares) <= 0 and student in all_excused(directory, deadlines, lab)
+        most, least = (Value(points=share > 0 or is_excused, days=0, kept_share=0) for share in shares)
+        ranks[name] = Rank(most, 0, position, value(earliest, max) == value(latest, max), position, least)
+    counts_zero = submission and history.counted == LATEST and value(submission.timestamp, min).kept_share <= 0
+    if counts_zero and not regrade and graded_before(directory.session, lab, (2, 2, 0), student):
+        return {LATEST: ranks[LATEST]}  # An upgrade must not change a recorded grade.
+    return ranks
+
+
+def rank_by_score(
     directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment, history: History
 ) -> dict[str, Rank]:
-    """Return the rank of each version. All but the one that counts must have been scored."""
+    """Return the rank of each version if the best counts. All but the one that counts must have been scored."""
     course, lab, student = directory.course, submission.assignment.name, submission.student_id
     ranks = {}
     shown = recorded_scores(directory, submission)
@@ -65,7 +87,7 @@ def rank_versions(
         }
         possible = {notebook: score.earned + score.undecided for notebook, score in scores.items()}
         earliest, latest = time_range(directory, deadlines.rule(lab, student), lab, student, name, submission)
-        value = partial(_value, course, deadlines, submission, members or [student], possible)
+        value = partial(_value, course, deadlines, lab, submission, members or [student], possible)
         most = value(earliest, max)
         earned = sum(score.earned for score in scores.values())
         has_time = most == value(latest, max)
@@ -114,16 +136,23 @@ def version_doubt(directory: Directory, deadlines: Deadlines, submission: Submit
     course, lab, student = directory.course, submission.assignment.name, submission.student_id
     history, command = read_history(course, student, lab), f"`ds101 grade {short_name(lab)}`"
     outdated = f"Another of this student's submissions may count. Run {command}."
-    if not course.counts_best or len(history.versions) == 1:
-        return "" if history.counted == LATEST else outdated
-    others = {name: version for name, version in history.versions.items() if name != history.counted}
-    if any(version.work != work_of(course, student, lab, name) for name, version in others.items()):
-        return outdated
-    ranks = rank_versions(directory, deadlines, submission, history)
+    if len(history.versions) == 1:
+        return ""
+    if course.counts_best:
+        others = {name: version for name, version in history.versions.items() if name != history.counted}
+        if not all(each.scores and each.work == work_of(course, student, lab, name) for name, each in others.items()):
+            return outdated
+        ranks = rank_by_score(directory, deadlines, submission, history)
+    else:
+        ranks = rank_by_date(directory, deadlines, lab, student, history)
+        for extension in deadlines.unclear if history.counted else ():
+            if extension.lab == lab and student in extension.candidates:
+                return f"{extension.problem} A later submission may count when that row is corrected."
     best = max(ranks, key=ranks.__getitem__)
-    if not ranks[best].has_time:
+    if not ranks[best].has_time and (course.counts_best or best != LATEST):  # `time_holds` explains the other case.
         path = (version_folder(course, student, best) / lab / TIMESTAMP).relative_to(course.root)
-        return f"The best submission has no certain time. Write the time to {path}, and run {command}."
+        subject = "The best submission" if course.counts_best else "An earlier submission may count, but it"
+        return f"{subject} has no certain time. Write the time to {path}, and run {command}."
     at_least = ranks[best]._replace(value=ranks[best].least_value)
     if any(rank > at_least and rank.last_copy != at_least.last_copy for rank in ranks.values()):
         return unsettled_reason(deadlines, deadlines.account(student).group or [student])
@@ -133,15 +162,15 @@ def version_doubt(directory: Directory, deadlines: Deadlines, submission: Submit
 def _value(
     course: Course,
     deadlines: Deadlines,
-    submission: SubmittedAssignment,
+    lab: str,
+    submission: SubmittedAssignment | None,
     members: list[str],
     points: Mapping[str, float],
     moment: datetime | None,
     choose_balance: Callable[[frozenset[int]], int],
 ) -> Value:
     """Return the total value of these points by notebook, for a submission at this time."""
-    lab = submission.assignment.name
-    if deadlines.leaves_to_nbgrader(lab, submission.student_id):
+    if submission and deadlines.leaves_to_nbgrader(lab, submission.student_id):
         return _value_under_plugin(course, submission, points, moment)
     charges = []
     for member in members:

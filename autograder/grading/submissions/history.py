@@ -60,8 +60,8 @@ class History(msgspec.Struct):
 
     def add(self, name: str, version: Version) -> None:
         """Add an earlier version, which may be older than those that were collected before it."""
-        self.versions[name] = version
-        self.versions = dict(sorted(self.versions.items(), key=lambda item: item[1].order))
+        versions = {name: version} | self.versions  # In a tie, the stored version is later, because it may be repaired.
+        self.versions = dict(sorted(versions.items(), key=lambda item: item[1].order))
         self.versions[LATEST] = self.versions.pop(LATEST)
 
 
@@ -110,6 +110,14 @@ def write_history(course: Course, student: str, lab: str, history: History) -> N
         write_file(path, msgspec.json.encode(history))
     else:
         path.unlink(missing_ok=True)
+
+
+def forget_scores(course: Course, student: str, lab: str) -> None:
+    """Discard the scores of a student's versions, which holds the grade until they have been compared again."""
+    history = read_history(course, student, lab)
+    for version in history.versions.values():
+        version.scores = {}
+    write_history(course, student, lab, history)
 
 
 def version_folder(course: Course, student: str, name: str) -> Path:

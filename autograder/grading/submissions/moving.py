@@ -3,6 +3,7 @@
 import os
 import shutil
 from contextlib import suppress
+from datetime import datetime
 from itertools import count
 from pathlib import Path
 
@@ -39,16 +40,17 @@ def set_aside(course: Course, student: str, lab: str) -> Path:
     return _move_entries(course, student, lab, _unused_folder(course, student, lab))
 
 
-def supersede(course: Course, student: str, lab: str, *, is_on_time: bool = False, order: int = 0) -> Path:
+def supersede(
+    course: Course, student: str, lab: str, *, is_on_time: bool = False, order: int = 0, seen: datetime | None = None
+) -> Path:
     """Make room for a resubmission, and return the folder that has the previous version.
 
     If the best submission counts, the version that has counted so far does so until `ds101 grade` has compared them.
     """
     folder, history = _unused_folder(course, student, lab), read_history(course, student, lab)
-    name, previous = _version_name(course, folder), history.versions[LATEST]
-    previous.is_on_time, previous.order = is_on_time, order
-    history.versions[LATEST] = Version()
-    history.add(name, previous)
+    name, previous = _version_name(course, folder), history.versions.pop(LATEST)
+    previous.is_on_time, previous.order, previous.seen = is_on_time, order, seen or previous.seen
+    history.versions |= {name: previous, LATEST: Version()}
     history.counted = (history.counted or name) if course.counts_best else LATEST
     write_history(course, student, lab, history)  # It comes first, because a version without files is ignored.
     return _move_entries(course, student, lab, folder)
@@ -58,13 +60,17 @@ def add_earlier_version(
     course: Course, student: str, lab: str, staging: Path, *, is_on_time: bool = False, order: int = 0
 ) -> Path | None:
     """Move an attempt into a student's history, unless that already has its work, and return the work's folder."""
-    name = version_like(course, student, lab, staging)
+    name, history = version_like(course, student, lab, staging), read_history(course, student, lab)
+    if name and order > history.versions[name].order:  # The student has gone back to this work.
+        history.versions[name].order = order
+        history.add(name, history.versions[name])
+        write_history(course, student, lab, history)
     if name is not None:
         return version_folder(course, student, name) / lab
     has_notebook = read_submission(staging.parent.parent, staging.parent.name, lab, course.directory.ignore).notebooks
     if not (has_notebook and work_in(course, lab, staging)):  # Every command would add unreadable work again.
         return None
-    folder, history = _unused_folder(course, student, lab), read_history(course, student, lab)
+    folder = _unused_folder(course, student, lab)
     history.add(_version_name(course, folder), Version(is_on_time, order=order))
     write_history(course, student, lab, history)
     _rename(staging, folder / lab)
