@@ -11,6 +11,8 @@
 - unpacking.py            extracts a submission from an archive
 - repository_names.py     parses the names of GitHub Classroom repositories
 - identical_work.py       keeps the first of an archive's attempts that have the same work
+- older_work.py           decides whether a submission may be older than the collected one
+- other_archives.py       recognizes the archive of another assignment
 - resubmissions.py        decides whether a submission replaces an earlier one
 - student_index.py        looks up students by their identifiers
 - matching.py             matches uploads to students

@@ -3,12 +3,10 @@
 Both the time and the files of the first copy count. A later one could hide new code in a file that is not compared.
 """
 
-from pathlib import Path
-from tempfile import TemporaryDirectory
 from zipfile import ZipFile
 
 from autograder.grading.course import Course
-from autograder.grading.lms.unpacking import Entry, Submission, unpack
+from autograder.grading.lms.unpacking import Entry, Submission, temporary_copy
 from autograder.grading.submissions.moving import work_in
 
 
@@ -16,9 +14,8 @@ def use_first_attempt(course: Course, lab: str, archive: ZipFile, submission: Su
     """Give a submission the time and the files of its first attempt that has the same work, but not its position."""
 
     def work_of(attempt: Submission) -> str:
-        with TemporaryDirectory(prefix="ds101-") as folder:
-            unpack(archive, attempt.entries, Path(folder), lab)
-            return work_in(course, lab, Path(folder))
+        with temporary_copy(archive, attempt.entries, lab) as folder:
+            return work_in(course, lab, folder)
 
     work = work_of(submission) if submission.earlier else ""
     if not work:

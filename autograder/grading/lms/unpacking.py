@@ -1,13 +1,14 @@
 """Extract one submission from an archive, within limits and without trusting the names of its files."""
 
 import re
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from hashlib import sha256
 from itertools import count
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import NamedTuple
 from zipfile import ZipFile, ZipInfo
 
@@ -48,7 +49,6 @@ class Submission:
     notes: list[str] = field(default_factory=list)
     zone: str = ""  # The abbreviation of the time zone of `submitted`, if it is ambiguous.
     earlier: list[Submission] = field(default_factory=list)  # The earlier attempts in the archive, oldest first.
-    order: int = 0  # Moodle's names have no order, so the time of the download takes its place.
 
     @property
     def name(self) -> EntryName:
@@ -58,7 +58,7 @@ class Submission:
     @property
     def attachment(self) -> int:
         """A number that is larger for a later upload, or 0 if the archive does not give an order."""
-        return self.order or max(name.attachment for _, name in self.entries)
+        return max(name.attachment for _, name in self.entries)
 
 
 class Unpacked(NamedTuple):
@@ -125,6 +125,18 @@ def unpack(
     if reasons:
         (folder / SKIPPED).write_text(" ".join(reasons[:5]), encoding="utf-8")
     return result
+
+
+@contextmanager
+def temporary_copy(
+    archive: ZipFile, entries: Sequence[Entry], lab: str, notebooks: Sequence[str] = ()
+) -> Iterator[Path]:
+    """Extract a submission into a temporary folder that is named after the lab."""
+    with TemporaryDirectory(prefix="ds101-") as student:
+        folder = Path(student, lab)
+        folder.mkdir()
+        unpack(archive, entries, folder, lab, notebooks)
+        yield folder
 
 
 def _upload_name(path: str, notebooks: Sequence[str]) -> str:

@@ -17,6 +17,7 @@ from autograder.grading.gradebook.late_penalty import parse_timestamp
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.parsing.archive_names import MOODLE
 from autograder.grading.parsing.dates import possible_times
+from autograder.grading.submissions.group_times import share_times
 from autograder.grading.submissions.history import LATEST, read_history, version_folder
 from autograder.grading.submissions.time_pairing import Archive, Sheet, Timing, pair
 from autograder.grading.submissions.time_record import TimeRecord, read_record, stated_time, write_record
@@ -50,6 +51,7 @@ def apply_submission_times(directory: Directory) -> None:
         directory.session.commit()  # The files come last, because they show a repeated command what is left to do.
         for change in changes:
             write_record(change.folder, change.new)
+        share_times(directory, lab)
 
 
 def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Iterator[Change]:

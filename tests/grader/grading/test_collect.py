@@ -79,7 +79,7 @@ def test_the_archive_of_another_lab_is_refused(course: Course) -> None:
     other = course.folder("source") / "lab02-calls/lab02-calls.ipynb"
     other.parent.mkdir()
     other.touch()
-    with pytest.raises(CourseError, match="named after lab02-calls"):
+    with pytest.raises(CourseError, match="is for lab02-calls"):
         collect_files(course, {moodle(name, ord(name), other.name): 1 for name in "AB"})
     assert placed(course) == {}
 

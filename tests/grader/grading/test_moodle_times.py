@@ -89,7 +89,8 @@ def test_work_that_returns_gets_its_first_time_and_its_first_files(course: Cours
     download(course, 1, 11)
     saved = time.time()
     files = {moodle("Ida Vogl", 803): 4, moodle("Ida Vogl", 803, "submission_secret.txt"): b"late code"}
-    collect_files(course, files, saved=saved)
+    assert not collect_files(course, files, saved=saved).complete
+    collect_files(course, files, saved=saved, force=True)
     worksheet(course, 15, saved)
     assert graded(course) == "4"
     assert not list(course.folder("submitted").rglob("submission_secret.txt"))
