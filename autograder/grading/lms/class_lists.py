@@ -1,5 +1,6 @@
 """Parse a class list: the instructor's own table, a gradebook, a roster or a Moodle grading worksheet."""
 
+import hashlib
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence
@@ -10,7 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from autograder.grading.course import CourseError
-from autograder.grading.parsing.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS
+from autograder.grading.parsing.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE
 from autograder.grading.parsing.dates import parse_datetime
 from autograder.grading.parsing.names import UNSAFE_IN_ID, display_name
 from autograder.grading.parsing.spreadsheet import (
@@ -53,9 +54,15 @@ SUMMARY_LABEL = re.compile(
 )
 # The word after the points is the column's grading schema, such as Score, Letter or Percentage.
 BLACKBOARD_TITLE = re.compile(r"(.*) \[Total Pts: (?!0 Text\])([\d.,]+)(?: .*)?\] ?\|\d+", re.IGNORECASE)
+MOODLE_TITLE = re.compile(r"(?:Assignment: |Aufgabe: )?(.*)(?<! total) \((?:Real|Percentage|Letter|Punkte)\)")
 COLUMN_ID = re.compile(r"[(|](\d+)\)?\s*$")  # at the end of a title in Canvas or Blackboard
 EXTENSION = re.compile(r"Extension granted until:? (.*?)(?: - | -$|$)")  # Dashes join the parts of a status.
 EXCUSED = ("ex", "excused", "exempt")
+# What an LMS writes in a cell without a grade. Blackboard may append the grade of an earlier attempt.
+PLACEHOLDER = re.compile(
+    r"(?:[-\u2013]+|n/a|no grade|needs grading|needs marking|in progress) ?(?:\((.*)\))?", re.IGNORECASE
+)
+NUMBER = re.compile(r"(?P<whole>-?[0-9]+(?:[., '][0-9]{3})*?)(?:[.,](?P<decimals>[0-9]+))?\s?(?P<percent>%)?")
 
 
 @dataclass(frozen=True)
@@ -92,13 +99,18 @@ class Person:
 
 
 class GradeColumn(NamedTuple):
-    """An assignment's column in the gradebook of an LMS. `maximum` is empty if the file has none."""
+    """An assignment's column in an LMS's gradebook. `maximum` is empty if the file has none. `cells` are by line."""
 
     system: str
     title: str
     assignment: str
     maximum: str
-    excused_lines: frozenset[int] = frozenset()
+    cells: Mapping[int, str]
+
+    @property
+    def excused_lines(self) -> set[int]:
+        """The lines of the students who are excused."""
+        return {line for line, cell in self.cells.items() if cell.casefold() in EXCUSED}
 
 
 @dataclass(frozen=True)
@@ -109,6 +121,13 @@ class ClassList:
     grade_columns: list[GradeColumn]
     warnings: list[str]
     has_groups: bool
+    digest: str
+    worksheet_grades: Mapping[int, str] = field(default_factory=dict)  # by line
+
+    @property
+    def system(self) -> str:
+        """The LMS whose gradebook this is, or "" if the file has no column of an assignment."""
+        return self.grade_columns[0].system if self.grade_columns else ""
 
 
 def read_class_list(path: Path) -> ClassList:
@@ -119,13 +138,16 @@ def read_class_list(path: Path) -> ClassList:
     """
     try:
         table = read_table(path, COLUMNS, ALIASES)
+        digest = hashlib.sha256(path.read_bytes()).hexdigest()
     except OSError as error:
         raise CourseError(f"{path} cannot be read ({error.strerror}). Check the path.") from error
     warnings: list[str] = []
     is_canvas = {"id", "sis_login_id"} <= table.columns and "Section" in map(str.title, table.titles)
     is_worksheet = "identifier" in table.columns and "id" not in table.columns
     if is_worksheet and "github_username" in table.columns:
-        return _read_classroom_roster(path.name, table, warnings)
+        return ClassList(
+            _read_classroom_roster(path.name, table, warnings), [], warnings, "group" in table.columns, digest
+        )
     # Blackboard's "Student ID" is optional, and its archives use the username.
     is_blackboard = "username" in table.columns and bool(table.columns & {"last_access", "availability"})
     is_blackboard &= "id" not in map(str.casefold, table.titles)
@@ -168,10 +190,12 @@ def read_class_list(path: Path) -> ClassList:
         _validate(person, where, needs_id=bool(id_column), is_canvas=is_canvas)
         people[person] = None
     _reject_duplicates(path.name, list(people), ("login", "sis_id") if is_brightspace else ())
-    return ClassList(list(people), _grade_columns(table, is_canvas), warnings, "group" in table.columns)
+    columns = _grade_columns(table, is_canvas, [person.line for person in people])
+    grades = {line: _grade(cell) for line, cell in _optional_column(table, "grade").items() if is_worksheet}
+    return ClassList(list(people), columns, warnings, "group" in table.columns, digest, grades)
 
 
-def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> ClassList:
+def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> list[Person]:
     """Read a GitHub Classroom roster. Its `name` column is ignored, because students choose their profile names."""
     people: dict[Person, None] = {}
     for line, cells in table.rows:
@@ -191,7 +215,7 @@ def _read_classroom_roster(file: str, table: Table, warnings: list[str]) -> Clas
         _validate(person, where, needs_id=False, is_canvas=False)
         people[person] = None
     _reject_duplicates(file, list(people))
-    return ClassList(list(people), [], warnings, "group" in table.columns)
+    return list(people)
 
 
 def _github_username(text: str, where: str, warnings: list[str]) -> str:
@@ -212,26 +236,35 @@ def _cells_at(table: Table, position: int) -> dict[int, str]:
     return {line: cells[position] for line, cells in table.records.items() if position < len(cells)}
 
 
-def _grade_columns(table: Table, is_canvas: bool) -> list[GradeColumn]:
+def _grade(cell: str) -> str:
+    """Return the value in a cell of grades, or "" if it has none."""
+    placeholder = PLACEHOLDER.fullmatch(cell)
+    return placeholder[1] or "" if placeholder else " ".join(cell.split())
+
+
+def _grade_columns(table: Table, is_canvas: bool, lines: list[int]) -> list[GradeColumn]:
     """Find the columns of assignments by their titles.
 
-    Canvas writes "Lab 1 (502)", Blackboard "Lab 1 [Total Pts: 100 Score] |77", and Brightspace
-    "Lab 1 Points Grade <Numeric MaxPoints:100 Weight:10>".
+    Canvas writes "Lab 1 (502)", Blackboard "Lab 1 [Total Pts: 100 Score] |77", Moodle "Assignment: Lab 1 (Real)",
+    and Brightspace "Lab 1 Points Grade <Numeric MaxPoints:100 Weight:10>".
     """
     possible = next((cells for cells in table.records.values() if "points_possible" in map(column_key, cells)), [])
-    columns = []
+    columns: list[GradeColumn] = []
     for position, (title, maximum) in enumerate(zip_longest(table.titles, possible, fillvalue="")):
         plain = " ".join(unicodedata.normalize("NFKC", title).split())
         grades = _cells_at(table, position)
-        excused = frozenset(line for line, grade in grades.items() if grade.casefold() in EXCUSED)
+        cells = {line: _grade(grades.get(line, "")) for line in lines}
         if is_canvas and (match := re.fullmatch(r"(.*) \(\d+\)", plain)):
-            columns.append(GradeColumn(CANVAS, title, match[1], unicodedata.normalize("NFKC", maximum), excused))
+            columns.append(GradeColumn(CANVAS, title, match[1], unicodedata.normalize("NFKC", maximum), cells))
         elif match := BLACKBOARD_TITLE.fullmatch(plain):
-            columns.append(GradeColumn(BLACKBOARD, title, match[1], match[2], excused))
+            columns.append(GradeColumn(BLACKBOARD, title, match[1], match[2], cells))
         elif match := re.fullmatch(
             r"(.*) Points Grade(?: <\S+ Max ?Points: ?([\d.,]+).*>| <.*>)?", plain, re.IGNORECASE
         ):
-            columns.append(GradeColumn(BRIGHTSPACE, title, match[1], match[2] or "", excused))
+            columns.append(GradeColumn(BRIGHTSPACE, title, match[1], match[2] or "", cells))
+        # Moodle can show an assignment in several adjacent columns, of which the first is the most exact.
+        elif (match := MOODLE_TITLE.fullmatch(plain)) and not (columns and columns[-1].assignment == match[1]):
+            columns.append(GradeColumn(MOODLE, title, match[1], "", cells))
     return columns
 
 

@@ -2,7 +2,8 @@
 
 import csv
 import io
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from pathlib import Path
 
 from nbgrader.api import Assignment
 from sqlalchemy import select
@@ -11,12 +12,13 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import RecordedSubmission, open_gradebook
 from autograder.grading.gradebook.deadlines import EXCUSED, WITHHELD, Deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
+from autograder.grading.lms.edited_cells import without_edited_cells
 from autograder.grading.lms.export_changes import compare_with_last_export
 from autograder.grading.lms.lms_tables import FORMATS, Grades, LabGrade, Table, format_points, omitted_students
 from autograder.grading.lms.missing_work import current_zeros
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.question_columns import with_questions
-from autograder.grading.lms.scaling import scale_grades
+from autograder.grading.lms.scaling import SYSTEMS, scale_grades
 from autograder.grading.parsing.spreadsheet import spreadsheet_cell
 from autograder.grading.submissions.finality import Standing, Term
 from autograder.grading.submissions.late_days import all_excused
@@ -37,6 +39,8 @@ def export(
     by_question: bool = False,
     scale: bool | None = None,
     out_of: float | None = None,
+    replace: Collection[str] = (),
+    output: Path | None = None,
 ) -> str:
     """Return the grades as CSV.
 
@@ -49,12 +53,16 @@ def export(
         by_question: Whether to add the points for each question. This cannot be combined with `system`.
         scale: Whether to scale each lab to its maximum grade in the LMS. By default, a file for an LMS is scaled.
         out_of: The maximum grade to scale every lab to.
+        replace: The students whose grades replace the values that people have entered in the LMS, or "all".
+        output: The file that the caller will write, for the commands in the messages.
 
     Raises:
         CourseError: The format is unknown, the options contradict each other, or nothing has been graded.
     """
     if system and system not in FORMATS:
         raise CourseError(f"There is no export format {system!r}. Set --format to one of: {', '.join(FORMATS)}.")
+    if replace and not system:
+        raise CourseError("--replace applies to a file for an LMS, so it requires --format.")
     if system and by_question:
         raise CourseError("An LMS imports one grade per lab. Use either --by-question or --format.")
     if by_question and (scale or out_of is not None):
@@ -66,6 +74,11 @@ def export(
     with open_directory(course) as directory:
         grades = scale_grades(directory, grades, system, outcome, scale=scale, out_of=out_of)
         if system:
+            options = ["--format", system]
+            options += ["--no-scale"] if scale is False else []
+            options += ["--out-of", f"{out_of:g}"] if out_of else []
+            options += ["--output", str(output)] if output else []
+            grades = without_edited_cells(directory, grades, SYSTEMS[system], outcome, replace, options)
             # Blackboard's manual requires quotation marks around every value.
             return format_csv(*FORMATS[system](directory, grades, outcome), quote_all=system == "blackboard")
         table = _with_versions(_full_table(directory, grades, outcome), recorded)

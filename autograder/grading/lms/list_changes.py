@@ -17,7 +17,12 @@ MAX_NAMES = 20
 
 
 def record_members(
-    directory: Directory, file: str, student_ids: Mapping[Person, str], earlier_ids: Iterable[str]
+    directory: Directory,
+    file: str,
+    student_ids: Mapping[Person, str],
+    earlier_ids: Iterable[str],
+    *,
+    replaces_all: bool,
 ) -> list[str]:
     """Record who is on a class list, and return messages about the students who are missing from it or are back.
 
@@ -26,12 +31,15 @@ def record_members(
         file: The name of the file.
         student_ids: The student in each row.
         earlier_ids: The students who were listed before the file was imported.
+        replaces_all: Whether the earlier lists were from another course.
     """
     present = set(student_ids.values())
     entries = _entries(directory)
     earlier = set(map(directory.current_id, earlier_ids))
     enrolled = {student_id: entry for student_id, entry in entries.items() if not entry.is_missing}
     replaced, uncertain = _compare({name: entry for name, entry in enrolled.items() if name in earlier}, present)
+    if replaces_all:
+        replaced = set(enrolled)
     missing, returned = replaced - present, present - enrolled.keys()
     # Students stay on their list if a file only corrects their details, so that its next version can report them.
     if replaced or returned or not present <= earlier:
@@ -71,7 +79,8 @@ def record_excusals(
     """
     before = directory.excused(lab)
     present = set(student_ids.values())
-    excused = {student_id for person, student_id in student_ids.items() if person.line in column.excused_lines}
+    lines = column.excused_lines
+    excused = {student_id for person, student_id in student_ids.items() if person.line in lines}
     for row in directory.session.scalars(select(Excusal).where(Excusal.lab == lab)).all():
         if directory.current_id(row.student) in present - excused:
             directory.session.delete(row)

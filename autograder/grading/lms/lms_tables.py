@@ -18,6 +18,7 @@ from autograder.grading.parsing.spreadsheet import spreadsheet_cell
 from autograder.grading.submissions.finality import NOT_REVIEWED
 from autograder.grading.submissions.time_holds import for_any_student
 
+CANVAS_EXCUSAL = "EX"  # No other LMS is known to import an excusal.
 WORKSHEET_ADVICE = (
     'When you upload the worksheet, select "Allow updating records that have been modified more recently in Moodle '
     'than in the spreadsheet". Otherwise, Moodle skips every student who already has a grade or a feedback file.'
@@ -47,6 +48,10 @@ class LabGrade(NamedTuple):
         """False for a student who has a status, but no submission."""
         return bool(self.held or self.final)
 
+    def cell(self, excusal: str) -> str:
+        """Return the value for an LMS that writes `excusal` for an excused student, or "" if there is none."""
+        return excusal if self.excused and not self.withheld else self.published
+
 
 Grades = Mapping[str, Mapping[str, LabGrade]]  # By lab and student.
 Table = tuple[list[str], list[list[str]]]
@@ -61,7 +66,7 @@ def for_canvas(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     """Build a table for Canvas, which finds a student by ID, SIS User ID or SIS Login ID, and then guesses by name."""
     canvas_ids = _unique(directory.canvas_ids())
     unmatched = _unmatched(directory)
-    labs, cells = _final_cells(grades, outcome, excused="EX")
+    labs, cells = final_cells(grades, outcome, excused=CANVAS_EXCUSAL)
     identities, omitted = {}, omitted_students(directory, grades, outcome)
     for student_id, student in sorted(directory.students.items()):
         if student_id in omitted:
@@ -92,7 +97,7 @@ def for_moodle(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     numbers = _unique({student.id: student.lms_user_id or "" for student in students})
     placed = _most_complete(grades, emails, numbers)
     columns = [column if column.keys() >= placed.keys() else {} for column in (numbers, emails)]
-    labs, cells = _final_cells(grades, outcome)
+    labs, cells = final_cells(grades, outcome)
     rows = [
         [
             student.first_name or "",
@@ -128,7 +133,7 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
         if row.fits(upload) if row else is_person and owner.id not in students.values():
             students = {number: student for number, student in students.items() if student != owner.id}
             students[upload.number] = owner.id
-    _, cells = _final_cells(grades, outcome)
+    _, cells = final_cells(grades, outcome)
     rows, omitted = [], omitted_students(directory, grades, outcome)
     for number, student_id in sorted(students.items(), key=lambda item: item[1]):
         if student_id in omitted or student_id not in cells:
@@ -143,7 +148,7 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
 
 def for_blackboard(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     """Build a table for Blackboard, which finds a student by username, and a column by the ID in its title."""
-    labs, cells = _final_cells(grades, outcome)
+    labs, cells = final_cells(grades, outcome)
     titles = [directory.column_title(BLACKBOARD, lab) for lab in labs]
     for lab, title in zip(labs, titles, strict=True):
         if not title:  # Without the ID, Blackboard would add a text column that is worth no points.
@@ -175,7 +180,7 @@ def for_brightspace(directory: Directory, grades: Grades, outcome: Outcome) -> T
     placed = _most_complete(grades, usernames, numbers)
     columns = {"OrgDefinedId": numbers, "Username": usernames}
     keys = {title: column for title, column in columns.items() if column.keys() >= placed.keys()}
-    labs, cells = _final_cells(grades, outcome, excused="Exempt")
+    labs, cells = final_cells(grades, outcome)
     rows = [
         [*(f"#{column[student_id]}" for column in keys.values()), *cells[student_id], "#"]
         for student_id in sorted(placed.keys() & cells.keys())
@@ -213,7 +218,7 @@ def _unmatched(directory: Directory) -> set[str]:
     return {owner for upload in directory.uploads for owner in upload.owners if not directory.is_listed(owner)}
 
 
-def _final_cells(grades: Grades, outcome: Outcome, excused: str = "") -> tuple[list[str], dict[str, list[str]]]:
+def final_cells(grades: Grades, outcome: Outcome, excused: str = "") -> tuple[list[str], dict[str, list[str]]]:
     """Return the labs that get a column, and the cells of each student who has a grade in all of them.
 
     Args:
@@ -228,8 +233,7 @@ def _final_cells(grades: Grades, outcome: Outcome, excused: str = "") -> tuple[l
     labs = [lab for lab in grades if final[lab]] or list(grades)
     cells = {}
     for student_id in set[str]().union(*grades.values()):
-        results = [grades[lab].get(student_id, LabGrade()) for lab in labs]
-        row = [excused if grade.excused and not grade.withheld else grade.published for grade in results]
+        row = [grades[lab].get(student_id, LabGrade()).cell(excused) for lab in labs]
         if all(row):
             cells[student_id] = row
     for lab, by_student in grades.items():

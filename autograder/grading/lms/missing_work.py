@@ -47,7 +47,7 @@ def give_zeros(course: Course, lab: str) -> Outcome:
     outcome += [f"No zero for {student}: {obstacle}" for student, obstacle in obstacles.items() if obstacle]
     if zeros:
         outcome.append(f"Zero for missing work in {lab}: {', '.join(zeros)}.")
-        outcome.append("Uploading the next export replaces any grade that these students have in the LMS.")
+        outcome.append("Import a current gradebook before you export, so that no zero replaces a grade in the LMS.")
     else:
         outcome.append(f"No zero was given in {lab}.")
     return outcome

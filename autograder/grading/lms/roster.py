@@ -1,11 +1,13 @@
 """`ds101 students`: add the people in a class list to the gradebook."""
 
+import shlex
 from collections import Counter, defaultdict
+from collections.abc import Mapping
 from pathlib import Path
 
 from sqlalchemy import delete
 
-from autograder.grading.course import Course, CourseError
+from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.identity import (
     COLUMN_TABLES,
     Directory,
@@ -17,19 +19,23 @@ from autograder.grading.gradebook.identity import (
     full_name,
     open_directory,
 )
+from autograder.grading.lms import import_guards
 from autograder.grading.lms.archive_files import Download, download_of
+from autograder.grading.lms.cell_history import NUMBERED, CellEvent, CellHistory
 from autograder.grading.lms.class_lists import COLUMN_ID, ClassList, GradeColumn, Person, read_class_list
 from autograder.grading.lms.list_changes import record_excusals, record_members
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
-from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets
+from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets, other_assignment
 from autograder.grading.locking import lock_course
 from autograder.grading.parsing.archive_names import MOODLE
 from autograder.grading.parsing.names import is_lab_title, mentions_lab, name_key, safe_id
 from ds101.text import plural
 
 
-def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None = None) -> Outcome:
+def import_students(
+    course: Course, path: Path, lab: str = "", ask: Ask | None = None, *, force: bool = False
+) -> Outcome:
     """Add or update the students in a class list, and give them the submissions that were collected earlier.
 
     Args:
@@ -37,15 +43,18 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
         path: The class list, in any format that `read_class_list` accepts.
         lab: The lab that the file's groups and participant numbers are for, if the instructor named one.
         ask: Asks the instructor about an ambiguous submission. Without it, such submissions are reported.
+        force: Whether to import a file that seems outdated, or from another course or assignment.
 
     Returns:
         The messages for the instructor.
 
     Raises:
         CourseError: The file is invalid, has no students or contradicts the gradebook. Nothing is changed in that case.
+        RepeatedImportError: The file was imported before, and would undo a newer one. Nothing is changed either.
     """
     class_list = read_class_list(path)
     people = class_list.people
+    forced = shlex.join(["ds101", "students", str(path), *(["--lab", short_name(lab)] if lab else []), "--force"])
     is_worksheet = any(person.participant for person in people)
     is_classroom_roster = any(person.identifier for person in people)
     if is_worksheet and not lab:  # Moodle puts the assignment's title into the name of the file.
@@ -57,15 +66,35 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
             reasons = class_list.warnings or ["It has no rows below the header, apart from any that start with #."]
             raise CourseError("\n".join([f"No student was imported from {path.name}.", *reasons]))
         earlier_ids = [student.id for student in directory.listed()]
+        is_outdated = not force and import_guards.is_outdated(directory, class_list)
+        facts = import_guards.imported_facts(directory) if is_outdated else {}
         enrollment = _Enrollment(directory, path.name, people)
         student_ids = enrollment.enroll_all()
+        present = set(filter(None, student_ids.values()))
+        is_new_class = 2 * (len(present) - enrollment.added) < min(len(present), len(earlier_ids))
+        doubt = _foreign_origin(directory, class_list, lab, is_new_class=is_new_class)
+        if doubt and not force:
+            raise CourseError(
+                f"{path.name} seems to be from another course or assignment, so nothing was imported. {doubt} "
+                f"If this is the right file, run `{forced}`."
+            )
+        is_other_class = is_new_class and class_list.system and not import_guards.is_same_course(directory, class_list)
+        starts_over = force and bool(doubt or is_other_class)
+        if starts_over and is_worksheet:
+            directory.session.execute(delete(Participant).filter_by(lab=lab))
+        elif starts_over:
+            import_guards.forget_columns(directory, class_list.system)
         outcome = Outcome([f"{len(people)} {plural(len(people), 'student')}, {enrollment.added} new."])
         outcome += [*class_list.warnings, *enrollment.warnings]
         # Students may not have joined GitHub Classroom yet, and a row without an ID may be anyone's.
         if not is_classroom_roster and all(student_ids.values()):
-            outcome += record_members(directory, path.name, student_ids, earlier_ids)
+            outcome += record_members(
+                directory, path.name, student_ids, earlier_ids, replaces_all=starts_over and is_new_class
+            )
         if is_worksheet:
-            lab = _save_worksheet(directory, lab, student_ids, download_of(path))
+            sheet = _save_worksheet(directory, lab, student_ids, download_of(path))
+            lab = "" if sheet.startswith(UNKNOWN_LAB) else sheet
+            _save_cells(CellHistory(directory, sheet, MOODLE), class_list.worksheet_grades, student_ids)
             outcome += [
                 f"{student_id or person.participant}: Moodle has an extension until {person.extension:%Y-%m-%d %H:%M}."
                 for person, student_id in student_ids.items()
@@ -81,9 +110,27 @@ def import_students(course: Course, path: Path, lab: str = "", ask: Ask | None =
             _save_groups(directory, lab, student_ids)
         _save_grade_columns(directory, class_list, student_ids, outcome)
         _save_accounts(directory, student_ids, outcome)
+        if facts and (changes := import_guards.changes_since(directory, facts)):
+            reason = f"{path.name} was imported before, so it may be outdated. It would change {changes}."
+            raise import_guards.RepeatedImportError(reason, forced)
+        import_guards.record_import(directory, class_list)
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
     return outcome
+
+
+def _foreign_origin(directory: Directory, class_list: ClassList, lab: str, *, is_new_class: bool) -> str:
+    """Return why a file seems to be from another course or assignment, or "" if it does not."""
+    if import_guards.is_same_course(directory, class_list):
+        return ""
+    first = class_list.people[0]
+    if not first.participant:
+        return import_guards.other_course(
+            directory, class_list.system, class_list.grade_columns, is_new_class=is_new_class
+        )
+    column = GradeColumn(MOODLE, "Grade", lab, first.maximum, class_list.worksheet_grades)
+    reason = lab and other_assignment(directory, lab, class_list.people)
+    return reason or import_guards.other_course(directory, MOODLE, [column], is_new_class=is_new_class)
 
 
 class _Enrollment:
@@ -211,7 +258,7 @@ class _Enrollment:
 
 
 def _save_worksheet(directory: Directory, lab: str, student_ids: dict[Person, str], download: Download) -> str:
-    """Store the rows of a grading worksheet, and return its lab if that is known by now."""
+    """Store the rows of a grading worksheet, and return its lab, or the label that it has until that is known."""
     first = min(person.participant for person in student_ids)
     sheet = lab or UNKNOWN_LAB + first
     for person, student_id in student_ids.items():
@@ -224,9 +271,14 @@ def _save_worksheet(directory: Directory, lab: str, student_ids: dict[Person, st
     assign_worksheets(directory)
     participants = directory.participants()
     if lab or (sheet, first) in participants:
-        return lab
+        return sheet
     labs = [name for name, number in participants if number == first and not name.startswith(UNKNOWN_LAB)]
-    return labs[0] if len(labs) == 1 else ""
+    return labs[0] if len(labs) == 1 else sheet
+
+
+def _save_cells(history: CellHistory, cells: Mapping[int, str], student_ids: dict[Person, str]) -> None:
+    keys = {person.line: student_id or NUMBERED + person.participant for person, student_id in student_ids.items()}
+    history.show({keys[line]: cell for line, cell in cells.items() if line in keys})
 
 
 def _update_maximum(directory: Directory, lab: str, people: list[Person]) -> None:
@@ -259,13 +311,16 @@ def _save_grade_columns(
         columns = named if len(named) == 1 else known
         if len(columns) != 1:
             outcome += [
-                f'The excused grades in the column "{column.title}" were not imported. If it is for {lab}, make sure '
+                f'The grades in the column "{column.title}" were not imported. If it is for {lab}, make sure '
                 "that exactly one column has the lab's name, and import the file again."
                 for column in class_list.grade_columns
-                if column.excused_lines and mentions_lab(column.assignment, lab)
+                if any(column.cells.values()) and mentions_lab(column.assignment, lab)
             ]
             continue
         (column,) = columns
+        _save_cells(CellHistory(directory, lab, column.system), column.cells, student_ids)
+        if column.system == MOODLE:  # Its gradebook has neither column IDs, nor maximums, nor excusals.
+            continue
         if column.maximum:
             directory.session.merge(LmsMaximum(lab, column.system, column.maximum))
         directory.session.merge(COLUMN_TABLES[column.system](lab, column.title))
@@ -274,6 +329,8 @@ def _save_grade_columns(
 
 def _is_column_of(directory: Directory, lab: str, column: GradeColumn) -> bool:
     """Return whether a column has the ID of the one that was last imported for a lab."""
+    if column.system == MOODLE:
+        return False
     now, before = (COLUMN_ID.search(title) for title in (column.title, directory.column_title(column.system, lab)))
     return bool(now and before and now[1] == before[1])
 
@@ -283,7 +340,8 @@ def _forget_column(directory: Directory, lab: str, column: GradeColumn, student_
     table = COLUMN_TABLES[column.system]
     directory.session.execute(delete(table).where(table.lab == lab))
     directory.session.execute(delete(LmsMaximum).where(LmsMaximum.lab == lab, LmsMaximum.system == column.system))
-    return record_excusals(directory, lab, column._replace(excused_lines=frozenset()), student_ids)
+    directory.session.execute(delete(CellEvent).filter_by(lab=lab, system=column.system))
+    return record_excusals(directory, lab, column._replace(cells={}), student_ids)
 
 
 def _resolve_identifiers(directory: Directory, file: str, people: list[Person], warnings: list[str]) -> list[Person]:

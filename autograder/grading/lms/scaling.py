@@ -60,7 +60,7 @@ def scale_grades(
         points = max((float(grade.maximum or 0) for grade in by_student.values()), default=0)
         if not points:
             continue
-        stated = _stated_maximum(directory, lab, system)
+        stated = stated_maximum(directory, lab, system)
         if not (stated or out_of) and scale is None and export_format in NEW_COLUMN_FORMATS:
             outcome.append(
                 f"No column is known for {lab}. If it has one, rename that to {short_name(lab)} and import the "
@@ -110,7 +110,7 @@ def _target(directory: Directory, lab: str, stated: str, export_format: str) -> 
     return maximum
 
 
-def _stated_maximum(directory: Directory, lab: str, system: str) -> str:
+def stated_maximum(directory: Directory, lab: str, system: str) -> str:
     """Return a lab's maximum grade as an imported file states it, or "" if none does."""
     if system == MOODLE:
         values = [row.maximum for row in directory.participants().values() if row.lab == lab and row.maximum]

@@ -1,12 +1,16 @@
 """Work out which lab each Moodle grading worksheet is for."""
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import replace
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from autograder.grading.gradebook.identity import Directory, Observation, Participant
+from autograder.grading.lms.cell_history import CellEvent
+from autograder.grading.lms.class_lists import Person
 from autograder.grading.parsing.archive_names import MOODLE
+from autograder.grading.parsing.names import name_key
 
 UNKNOWN_LAB = "?"
 
@@ -34,3 +38,27 @@ def assign_worksheets(directory: Directory) -> None:
             for seen in directory.session.scalars(select(Observation).filter_by(lab=label)).all():
                 directory.observe(replace(seen, lab=labs[0]))
                 directory.session.delete(seen)
+            directory.session.execute(update(CellEvent).filter_by(lab=label).values(lab=labs[0]))
+
+
+def other_assignment(directory: Directory, lab: str, people: Sequence[Person]) -> str:
+    """Return why a worksheet is not for this lab, or "". Moodle numbers the participants of each assignment anew."""
+    participants = directory.participants()
+    names: dict[str, dict[str, str]] = defaultdict(dict)  # by lab and number
+    for row in [*(upload for upload in directory.uploads if upload.system == MOODLE), *participants.values()]:
+        names[row.lab][row.number] = name_key(row.name)
+    sheet, own = {person.participant: name_key(person.name) for person in people}, names.pop(lab, {})
+    if sheet.items() & own.items():
+        return ""
+    for other, known in names.items():
+        if other.startswith(UNKNOWN_LAB) or not sheet.items() & known.items():
+            continue
+        # The numbers are unique only within one Moodle site, so the submission times must not all disagree.
+        rows = ((person.submitted, participants.get((other, person.participant))) for person in people)
+        agreements = [time == row.submitted for time, row in rows if time and row and row.submitted]
+        if any(agreements) or not agreements:
+            return f"Its participant numbers are those of {other}, not {lab}."
+    shared = set(sheet.values()) & set(own.values())
+    if sheet.keys().isdisjoint(own) and 2 * len(shared - {""}) > min(len(sheet), len(own)):
+        return f"Its students have other participant numbers in {lab}."
+    return ""

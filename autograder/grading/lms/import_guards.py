@@ -1,0 +1,146 @@
+"""Recognize a class list that is from another course or assignment, or that would undo a newer one."""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+
+from sqlalchemy import JSON, String, delete, select
+from sqlalchemy.orm import Mapped, mapped_column
+
+from autograder.grading.course import CourseError
+from autograder.grading.gradebook.identity import (
+    COLUMN_TABLES,
+    Directory,
+    GitHubAccount,
+    LmsMaximum,
+    Membership,
+    Observation,
+    Record,
+    full_name,
+)
+from autograder.grading.lms.cell_history import SHOWN, CellEvent
+from autograder.grading.lms.class_lists import COLUMN_ID, NUMBER, ClassList, GradeColumn
+from autograder.grading.lms.list_changes import missing_students
+from autograder.grading.lms.scaling import parse_points, stated_maximum
+from autograder.grading.parsing.archive_names import BLACKBOARD, CANVAS
+from autograder.grading.parsing.names import is_lab_title
+
+MAX_EXAMPLES = 5
+
+
+class ImportedList(Record, eq=False):
+    """A file that `ds101 students` has imported."""
+
+    __tablename__ = "ds101_imported_lists"
+    id: Mapped[int] = mapped_column(primary_key=True, init=False)
+    digest: Mapped[str] = mapped_column(String(64))
+    system: Mapped[str] = mapped_column(String(32))
+    columns: Mapped[list[str]] = mapped_column(JSON)  # See `_keys`.
+
+
+class RepeatedImportError(CourseError):
+    """A file was imported before, and would now undo something. `reason` says what, without advice."""
+
+    def __init__(self, reason: str, command: str) -> None:
+        super().__init__(
+            f"{reason} Nothing was imported. Download the file again or, if it is current, run `{command}`."
+        )
+        self.reason = reason
+
+
+def record_import(directory: Directory, class_list: ClassList) -> None:
+    """Remember a file's content and columns."""
+    directory.session.add(ImportedList(class_list.digest, class_list.system, sorted(_keys(class_list.grade_columns))))
+
+
+def is_outdated(directory: Directory, class_list: ClassList) -> bool:
+    """Return whether a file was imported before, and another one since."""
+    digests = directory.session.scalars(select(ImportedList.digest).order_by(ImportedList.id)).all()
+    return class_list.digest in digests and class_list.digest != digests[-1]
+
+
+def imported_facts(directory: Directory) -> dict[str, object]:
+    """Return everything that class lists have said, by a description that a message can use."""
+    session, missing = directory.session, missing_students(directory)
+    facts: dict[str, object] = {}
+    for event in session.scalars(select(CellEvent).filter_by(kind=SHOWN).order_by(CellEvent.id)):
+        facts[f"the {event.system} grade of {directory.current_id(event.student)} in {event.lab}"] = event.text
+    for system, table in COLUMN_TABLES.items():
+        for column in session.scalars(select(table)):
+            facts[f"the {system} column of {column.lab}"] = column.title, stated_maximum(directory, column.lab, system)
+    for seen in session.scalars(select(Observation).filter_by(work="").order_by(Observation.saved)):
+        facts[f"the submission of participant {seen.number} in {seen.lab}"] = seen.time, seen.extension, seen.is_draft
+    for row in directory.participants().values():
+        facts[f"the worksheet of {row.lab} for participant {row.number}"] = row.submitted, row.maximum
+    for account in session.scalars(select(GitHubAccount)):
+        facts[f"the GitHub username {account.username}"] = account.student
+    groups = defaultdict[str, dict[str, str]](dict)
+    for membership in session.scalars(select(Membership)):
+        groups[membership.student][membership.lab] = membership.group_name
+    for student in directory.listed():
+        identifiers = student.email, student.lms_user_id, directory.login_and_sis_id(student.id)
+        facts[f"the name or IDs of {student.id}"] = full_name(student), identifiers
+        facts[f"the enrollment of {student.id}"] = student.id in missing
+        facts[f"the groups of {student.id}"] = groups[student.id]
+    return facts
+
+
+def changes_since(directory: Directory, before: Mapping[str, object]) -> str:
+    """List the facts that have changed. A new fact, such as the column of a new lab, undoes nothing."""
+    after = imported_facts(directory)
+    changed = [subject for subject, value in before.items() if after.get(subject) != value]
+    more = f" and {len(changed) - MAX_EXAMPLES} more" if len(changed) > MAX_EXAMPLES else ""
+    return ", ".join(changed[:MAX_EXAMPLES]) + more
+
+
+def is_same_course(directory: Directory, class_list: ClassList) -> bool:
+    """Return whether a column ID proves that a file is from the course whose gradebook was imported."""
+    has_ids = class_list.system in (CANVAS, BLACKBOARD)
+    return has_ids and not _known_keys(directory, class_list.system).isdisjoint(_keys(class_list.grade_columns))
+
+
+def other_course(directory: Directory, system: str, columns: Sequence[GradeColumn], *, is_new_class: bool) -> str:
+    """Return why a gradebook that shares no column ID with the earlier ones is another course's, or "".
+
+    Unknown students alone prove nothing, because they may be another section.
+    """
+    labs = directory.course.labs()
+    by_lab = [(lab, column) for column in columns for lab in labs if is_lab_title(column.assignment, lab)]
+    for lab, column in by_lab:
+        if system in (CANVAS, BLACKBOARD) and (title := directory.column_title(system, lab)):
+            return f'Its column "{column.title}" has another ID than "{title}", which was imported earlier.'
+    if not is_new_class:
+        return ""
+    if (known := _known_keys(directory, system)) and columns and known.isdisjoint(_keys(columns)):
+        return "Neither its students nor its columns are those of the gradebook that was imported earlier."
+    for lab, column in by_lab:
+        maximum, earlier = parse_points(column.maximum), parse_points(stated_maximum(directory, lab, system))
+        if maximum and earlier and maximum != earlier:
+            return f"It has other students, and {lab} is out of {maximum:g} points instead of {earlier:g}."
+        values = directory.session.scalars(select(CellEvent.text).filter_by(lab=lab, system=system)).all()
+        if 2 * _count_grades(column.cells.values()) > max(len(column.cells), 2) and not _count_grades(values):
+            return f"It has other students, who already have grades for {lab}."
+    return ""
+
+
+def forget_columns(directory: Directory, system: str) -> None:
+    """Forget the columns of another course. Its cells stay until a file replaces them, so that no edit is exposed."""
+    directory.session.execute(delete(ImportedList).filter_by(system=system))
+    directory.session.execute(delete(LmsMaximum).filter_by(system=system))
+    if system in COLUMN_TABLES:
+        directory.session.execute(delete(COLUMN_TABLES[system]))
+
+
+def _count_grades(cells: Collection[str]) -> int:
+    return sum(bool(NUMBER.fullmatch(cell)) for cell in cells)
+
+
+def _keys(columns: Sequence[GradeColumn]) -> set[str]:
+    """Return the IDs of columns, or their titles in Moodle and Brightspace, whose gradebooks have no IDs."""
+    return {match[1] if (match := COLUMN_ID.search(column.title)) else column.title for column in columns}
+
+
+def _known_keys(directory: Directory, system: str) -> set[str]:
+    keys = set[str]().union(*directory.session.scalars(select(ImportedList.columns).filter_by(system=system)))
+    # Releases up to 2.1 stored only the titles of the labs' columns.
+    titles = directory.session.scalars(select(COLUMN_TABLES[system].title)) if system in COLUMN_TABLES else ()
+    return keys | {match[1] for title in titles if (match := COLUMN_ID.search(title))}
