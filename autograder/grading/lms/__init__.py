@@ -23,9 +23,12 @@
 - roster.py               `ds101 students`
 - class_lists.py          parses class lists
 - list_changes.py         records who is missing from a newer class list, and who is excused
+- import_guards.py        recognizes a class list that is outdated or from another course
+- cell_history.py         records what the LMS has shown in each cell, and what was sent to it
 - worksheets.py           works out which lab a Moodle grading worksheet is for
 - missing_work.py         `ds101 zero-missing`
 - export.py               `ds101 export`
+- edited_cells.py         skips the cells that people have edited in the LMS
 - export_changes.py       names the exported grades that free late days have changed
 - question_columns.py     the columns of `ds101 export --by-question`
 - nbgrader_export.py      `nbgrader export`

@@ -146,9 +146,9 @@ def test_the_grade_file_has_the_keys_and_the_column_of_the_gradebook(course: Cou
     grade(course)
     lines = export(course, "lab01", "brightspace").splitlines()
     assert lines[0] == f"OrgDefinedId,Username,{COLUMN},End-of-Line Indicator"
-    assert lines[1:] == ["#011,#bkim2,Exempt,#", "#007,#ivogl,8.33,#"]
+    assert lines[1:] == ["#007,#ivogl,8.33,#"]
     assert export(course, "lab01", "brightspace", scale=True) == export(course, "lab01", "brightspace", out_of=100)
-    assert enroll(course, "\n".join(lines))[0] == "2 students, 0 new."
+    assert enroll(course, "\n".join(lines))[0] == "1 student, 0 new."
 
 
 @pytest.mark.extended

@@ -192,7 +192,7 @@ def test_no_zero_is_given_while_the_days_that_the_lab_allows_last(course: Course
     assert ("Zero for missing work in ps2: ben" in ds101(course.root, "zero-missing", "ps2").stdout) == has_zero
 
 
-@pytest.mark.parametrize(("system", "cell"), [("canvas", "EX"), ("brightspace", "Exempt"), ("moodle", None)])
+@pytest.mark.parametrize(("system", "cell"), [("canvas", "EX"), ("brightspace", None), ("moodle", None)])
 def test_an_excusal_reaches_every_lms_or_is_named(course: Course, system: str, cell: str | None) -> None:
     write_rows(course, "ps1,Ben Kim,,,,,,Excused\n")
     submit(course, "ida", "ps1", 1)

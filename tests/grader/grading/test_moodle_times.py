@@ -68,7 +68,8 @@ def test_old_downloads_change_nothing(course: Course) -> None:
     download(course, 4, 15)
     assert graded(course) == "2.8"
     for saved in (old, None):
-        worksheet(course, 10, saved)
+        with pytest.raises(CourseError, match="was imported before"):
+            worksheet(course, 10, saved)
         assert result(course) == "2.8"
     assert not archive(course, 1, old).complete
     assert (placed(course), graded(course)) == ({"ida": 4}, "2.8")
