@@ -96,6 +96,10 @@ function statusOf(answer) {
   if (hasInvalidPoints(answer)) {
     return `Enter a number from 0 to ${answer.question.maximum}.`;
   }
+  // The points may also have been imported since this page was written.
+  if (answer.entry?.points === "" && (answer.points !== "" || answer.entry.comment === "")) {
+    return "An empty field removes no points from the gradebook. Enter other points, or clear them in formgrader.";
+  }
   const own = answer.outdatedEntries.find((entry) => isBy(entry, current.grader));
   const outdated = answer.entry ? null : (own ?? answer.outdatedEntries[0]);
   const earlier = outdated

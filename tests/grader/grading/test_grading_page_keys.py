@@ -238,3 +238,11 @@ def test_a_final_check_and_a_blank_answer_need_no_decision(page: Page, tmp_path:
     check = question("check", [answer(needs_review=False, proposed=1.0)], [], is_check=True)
     open_page(page, tmp_path, written, check)
     assert page.inner_text("#total").strip() == "2 of 2 graded"
+
+
+def test_the_page_says_that_an_empty_field_removes_no_points(page: Page, tmp_path: Path) -> None:
+    open_page(page, tmp_path, question("check", [answer(2)], [], is_check=True))
+    page.keyboard.press("Backspace")
+    assert "An empty field removes no points from the gradebook." in page.inner_text("#status")
+    page.keyboard.type("1")
+    assert "empty" not in page.inner_text("#status")
