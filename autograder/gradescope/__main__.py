@@ -46,8 +46,11 @@ def grade_submission(root: Path) -> Iterator[Results]:
         held = [needs_manual_review(question, prepared.reason) for question in questions]
         yield graded(questions, held, settings.visibility, refusal=prepared.reason, file_notes=prepared.notes)
         return
+    hidden = {test.grade_id for test in prepared.job.tests if test.hidden_lines}
     for grades, notes in _attempts(prepared.with_questions(questions), settings.limits, deadline):
-        yield graded(questions, grades, settings.visibility, file_notes=prepared.notes, run_notes=notes)
+        yield graded(
+            questions, grades, settings.visibility, file_notes=prepared.notes, run_notes=notes, hidden_tests=hidden
+        )
 
 
 def _attempts(

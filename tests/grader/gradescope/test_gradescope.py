@@ -20,14 +20,14 @@ from autograder.execute import close_judge_process, execute
 from autograder.gradescope.__main__ import grade_submission, main
 from autograder.gradescope.archive import archive_files, write_archive
 from autograder.gradescope.command import gradescope
-from autograder.gradescope.results import MAX_OUTPUT, encode, graded
+from autograder.gradescope.results import DETAILS_LATER, MAX_OUTPUT, encode, graded
 from autograder.gradescope.settings import Visibility
 from autograder.grading.assignments.release import leaks
 from autograder.grading.assignments.source import Source, open_source
 from autograder.grading.course import CourseError
 from autograder.grading.files.folders import FolderError
 from autograder.grading.submissions.prepare import prepare
-from autograder.jobs import QuestionGrade, held_for_review
+from autograder.jobs import Question, QuestionGrade, held_for_review
 
 pytestmark = [pytest.mark.grading, pytest.mark.extended]
 TASKS = {"encode", "decoder", "exchange", "serve"}
@@ -195,15 +195,27 @@ def test_a_broken_autograder_still_writes_results(unpacked: Path) -> None:
     assert "internal error" in results["tests"][0]["output"]
 
 
+def test_the_due_date_shows_the_points_of_a_hidden_test_but_not_its_details() -> None:
+    questions = [Question(name, "", (), 2, 0, 0) for name in ("public", "secret")]
+    grades = [QuestionGrade(asked.grade_id, 1, 2, (), f"{asked.grade_id} case", "", "", 0, 0) for asked in questions]
+    results = graded(questions, grades, Visibility.AFTER_DUE_DATE, hidden_tests={"secret"})
+    assert results["score"] == 2
+    assert [(entry.get("score"), entry["output"], entry["visibility"]) for entry in results["tests"][1:]] == [
+        (1, "public case", "after_due_date"),
+        (1, DETAILS_LATER, "after_due_date"),
+        (None, "secret case", "after_published"),
+    ]
+
+
 def test_a_held_grade_earns_nothing_and_its_text_stays_hidden(source: Source) -> None:
     question = source.questions[0]
     first, *others = source.weights[question.grade_id]
     verdicts = ((first, "broken"), *((title, "holds") for title in others))
     grade = QuestionGrade(question.grade_id, 1.0, question.points, verdicts, "", "", "", 0, 1)
     grade = held_for_review(replace(grade, explanations=((first, "\ud800\0<b>" * MAX_OUTPUT),)), "leaked")
-    results = json.loads(encode(graded([question], [grade], Visibility.AFTER_DUE_DATE, run_notes=["leaked"])))
+    results = json.loads(encode(graded([question], [grade], Visibility.AFTER_PUBLISHED, run_notes=["leaked"])))
     status, *entries = results["tests"]
     assert (results["score"], results["test_output_format"]) == (0, "text")
     assert "leaked" not in status["output"]
-    assert all("leaked" in entry["output"] and entry["visibility"] == "after_due_date" for entry in entries)
+    assert all("leaked" in entry["output"] and entry["visibility"] == "after_published" for entry in entries)
     assert all(len(entry["output"].encode()) < 2 * MAX_OUTPUT for entry in entries)
