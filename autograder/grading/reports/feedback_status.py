@@ -60,6 +60,8 @@ def _counted_version(course: Course, resources: Any, late_days: Usage | None) ->
     number = list(history.versions).index(history.counted) + 1
     time = f", from {moment:%Y-%m-%d at %H:%M} UTC" if (moment := resources.get(SUBMITTED)) else ""
     reason = "has the highest automatic score after any late penalty" if course.counts_best else "is the latest"
+    if history.counted and not course.counts_best:
+        reason += " one that the late penalty does not reduce to zero"
     if course.counts_best and late_days and len(late_days.available) > 1:
         reason += ", in total over the members of your group"
     return (

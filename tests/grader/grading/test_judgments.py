@@ -126,7 +126,8 @@ def test_an_outdated_formgrader_tab_saves_nothing_on_other_work_and_brings_nothi
             reply = formgrader(f"{kind}/{row['id']}", row | typed)
         except HTTPError as error:
             error.close()
-            assert error.code == 409
+            if error.code != 409:
+                raise
             return False
         row |= reply if gets_reply else {}
         return True
