@@ -48,7 +48,7 @@ class LabEvidence:
 
     def refuse_other_assignment(self) -> None:
         """Raise `CourseError` if most of the submissions are for something other than the lab."""
-        sample = self.submissions[:SAMPLE_SIZE]
+        sample = _sample(self.submissions)
         votes = Counter(map(self._lab_of, sample))
         if 2 * votes.pop(self.lab, 0) < len(sample):
             other, lab = max(votes, key=votes.__getitem__), short_name(self.lab)
@@ -88,8 +88,10 @@ class LabEvidence:
             folder = self.course.folder("submitted") / upload.owners[0]
             return upload.latest_fingerprint not in fingerprints and self.lab not in self._labs_in(folder)
 
-        collected, arriving = list(self.uploads.values())[:SAMPLE_SIZE], self.submissions[:SAMPLE_SIZE]
-        if 2 * sum(map(is_wrong, collected)) <= len(collected):
+        collected, arriving = _sample(list(self.uploads.values())), _sample(self.submissions)
+        wrong = sum(map(is_wrong, collected))
+        # Half is enough, because Moodle's wrong uploads have other numbers and stay beside the right ones.
+        if not wrong or 2 * wrong < len(collected) or wrong == 1 < len(collected):
             return []
         right = sum(self.lab in self._labs_of_files(submission) for submission in arriving)
         # A few students' files do not overrule a class that was collected with --force.
@@ -111,6 +113,10 @@ class LabEvidence:
     def _released_features(self, lab: str) -> Features:
         released, source = (list((self.course.folder(step) / lab).glob("*.ipynb")) for step in ("release", "source"))
         return _features(map(Path.read_bytes, released or source))
+
+
+def _sample[T](items: Sequence[T]) -> Sequence[T]:
+    return items[:: 1 + len(items) // SAMPLE_SIZE]
 
 
 def _features(notebooks: Iterable[bytes]) -> Features:
