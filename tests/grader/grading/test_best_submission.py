@@ -1,14 +1,18 @@
 """With `c.Ds101.submission = "best"`, a late fix never costs points, and no grader's entry is lost."""
 
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import patch
 
+import grading_lms
 import pytest
 from grading_course import LAB, make_course, scores, use_formgrader
 from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, placed
 from nbgrader.api import Gradebook
 
 from autograder.grading.course import Course, CourseError
+from autograder.grading.grade import Stopped
 from autograder.grading.lms.archives import collect
 
 pytestmark = pytest.mark.grading
@@ -40,6 +44,12 @@ def final(course: Course, student: str = "ida") -> str:
 def graded_notebook(course: Course) -> str:
     """Return the notebook from which feedback and the pages of written answers are made."""
     return (course.folder("autograded") / "ida" / LAB / NOTEBOOK).read_text(encoding="utf-8")
+
+
+def reversed_scores() -> AbstractContextManager[object]:
+    """Make the checks award the points that each notebook used to lose."""
+    score = grading_lms._score
+    return patch.object(grading_lms, "_score", lambda notebook: 4 - score(notebook))
 
 
 def test_a_losing_resubmission_leaves_the_graders_entries_alone(course: Course) -> None:
@@ -126,6 +136,28 @@ def test_each_version_is_ranked_with_the_decisions_about_it_even_after_a_regrade
     grade(course)
     assert final(course) == "4"
     grade(course, force=True)
+    assert final(course) == "4"
+
+
+def test_a_corrected_data_file_ranks_every_version_again(course: Course) -> None:
+    collect_files(course, {attempt(10): 0, attempt(11): 3})
+    grade(course)
+    (course.folder("source") / LAB / "order.txt").write_text("big", encoding="utf-8")
+    with reversed_scores():
+        grade(course)
+    assert final(course) == "4"
+
+
+def test_a_regrade_asks_before_another_version_counts(course: Course) -> None:
+    collect_files(course, {attempt(10): 0, attempt(11): 2})
+    grade(course)
+    with reversed_scores():
+        with pytest.raises(Stopped):
+            grade(course, force=True)
+        assert final(course) == "2"
+        output = grade(course, force=True, yes=True)
+    assert "ida: the grade changes to that of the submission in" in output
+    assert "No grades changed" not in output
     assert final(course) == "4"
 
 

@@ -61,11 +61,11 @@ def send(course: Course, student: str, notebook: bytes, **settings: object) -> P
     return attempt
 
 
-def pass_deadline(course: Course) -> None:
+def pass_deadline(course: Course, percent_per_day: int = 50) -> None:
     """Make the lab due now, and wait until the file system's coarser clock has passed that time."""
     due = datetime.now(UTC)
     path = course.root / "deadlines.csv"
-    path.write_text(f"lab,due,percent_per_day\nlab01,{due.isoformat()},50\n", encoding="utf-8")
+    path.write_text(f"lab,due,percent_per_day\nlab01,{due.isoformat()},{percent_per_day}\n", encoding="utf-8")
     wait_for(lambda: path.touch() or path.stat().st_ctime > due.timestamp() + 0.001)
 
 
@@ -95,6 +95,16 @@ def test_the_best_attempt_in_the_exchange_can_count_although_it_was_never_the_la
     assert results(course)["ida"][0] == "3"
     assert collect_and_grade(course)["ida"][0] == "3"
     assert len(list((course.folder("submitted") / REPLACED / "ida").glob(f"*/{LAB}"))) == 1
+
+
+def test_the_last_attempt_in_the_exchange_before_the_cutoff_counts(course: Course) -> None:
+    send(course, "ida", work(1))
+    exchange(course, "Collect")
+    send(course, "ida", work(2))
+    send(course, "ida", work(1))
+    pass_deadline(course, 100)
+    send(course, "ida", work(4))
+    assert collect_and_grade(course)["ida"] == ("1", "no")
 
 
 @pytest.mark.parametrize("failing", [TIME_RECORD, TIMESTAMP])
