@@ -73,14 +73,17 @@ def zipped(files: Mapping[str, bytes]) -> bytes:
 def collect_files(
     course: Course, files: Mapping[str, int | bytes], *answers: str, saved: float | None = None, **options: object
 ) -> Outcome:
-    """Collect an archive of these files, downloaded now or at `saved`. An integer is a notebook with that score."""
+    """Collect an archive of these files, downloaded now or at `saved`. An integer is a notebook with that score.
+
+    The proposed matches are accepted, unless `yes` is False.
+    """
     path = course.root / f"archive{next(_numbers)}.zip"
     with ZipFile(path, "w", ZIP_DEFLATED) as archive:
         for name, content in files.items():
             archive.writestr(name, work(content) if isinstance(content, int) else content)
     if saved:
         os.utime(path, (saved, saved))
-    return collect(course, LAB, path, answers, **options)
+    return collect(course, LAB, path, answers, **{"yes": True} | options)
 
 
 def enroll(course: Course, table: str, lab: str = "", *, saved: float | None = None) -> Outcome:

@@ -15,7 +15,9 @@
 - other_archives.py       recognizes the archive of another assignment
 - resubmissions.py        decides whether a submission replaces an earlier one
 - student_index.py        looks up students by their identifiers
-- matching.py             matches uploads to students
+- matching.py             matches uploads to students by exact keys
+- name_matching.py        proposes matches by name, and applies those that were confirmed
+- match_questions.py      the table of uploads that the instructor has to decide on
 - manual_matches.py       applies the instructor's `--match` answers
 - placement.py            files each submission in its student's folder
 - group_matching.py       extends an upload to the submitter's group

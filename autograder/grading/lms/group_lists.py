@@ -1,18 +1,19 @@
 """`ds101 groups`: record which students work together, for one lab or for the course."""
 
 import re
+import shlex
 import unicodedata
 from pathlib import Path
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, GroupList, open_directory
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import printable
 from autograder.grading.locking import lock_course
 from autograder.grading.parsing.spreadsheet import Table, read_table
+from autograder.grading.submissions.late_days import submitters_of
 from ds101.text import plural
 
 MEMBER_COLUMNS = ("member", *(f"member_{number}" for number in range(1, 13)))
@@ -33,8 +34,8 @@ def import_groups(course: Course, path: Path | None, lab: str = "", ask: Ask | N
     Args:
         course: The course.
         path: The groups file, or None if the students work alone.
-        lab: The full name of the lab. By default, the groups apply to all labs that have neither grades nor groups.
-        ask: Asks the instructor about an ambiguous submission. Without it, such submissions are reported.
+        lab: The full name of the lab. By default, the groups apply to the labs without submissions or groups.
+        ask: Asks whether to accept the proposed matches. Without it, they are reported.
 
     Returns:
         The messages for the instructor.
@@ -52,8 +53,11 @@ def import_groups(course: Course, path: Path | None, lab: str = "", ask: Ask | N
         outcome = Outcome([f"{count} with {len(members)} students for {scope}." if path else f"No groups for {scope}."])
         if path and (alone := [student.id for student in directory.listed() if student.id not in members]):
             outcome.append(f"In no group: {', '.join(alone)}.")
-        if not lab and (kept := _keep_graded_labs(directory)):
-            outcome.append(f"These labs keep their groups, unless you name one with --lab: {', '.join(kept)}.")
+        if not lab and (kept := _keep_collected_labs(directory, groups)):
+            outcome.append(
+                f"These labs keep their groups, which were set or collected earlier: {', '.join(kept)}. To change one, "
+                f"run `ds101 groups {shlex.quote(str(path or '--individual'))} --lab {kept[-1]}`."
+            )
         directory.session.merge(GroupList(lab, groups))
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
@@ -121,13 +125,15 @@ def _split(cell: str, index: StudentIndex) -> list[str]:
     return [cell.strip(";, ")] if cell.strip(";, ") else []
 
 
-def _keep_graded_labs(directory: Directory) -> list[str]:
-    """Give each graded lab its own copy of the course's groups, and return the labs that have their own groups."""
+def _keep_collected_labs(directory: Directory, groups: dict[str, list[str]]) -> list[str]:
+    """Give each lab that has submissions its own copy of the course's groups. Return the labs with other `groups`."""
     kept = []
     for lab in directory.course.labs():
+        current = directory.declared_groups(lab) or {}
         if directory.session.get(GroupList, lab) is None:
-            if not submissions_of(directory.session, lab):
+            if not submitters_of(directory, lab):
                 continue
-            directory.session.add(GroupList(lab, directory.declared_groups(lab) or {}))
-        kept.append(short_name(lab))
+            directory.session.add(GroupList(lab, current))
+        if current != {name: sorted(members) for name, members in groups.items()}:
+            kept.append(short_name(lab))
     return kept

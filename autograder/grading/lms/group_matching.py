@@ -15,6 +15,13 @@ class Match(NamedTuple):
     owners: tuple[str, ...] = ()
     candidates: tuple[str, ...] = ()
     problem: str = ""  # Something that the instructor has to resolve, although the owners are known.
+    doubt: str = ""  # Why none of the candidates is proposed.
+    submitter: str = ""  # The one student whom an exact key identifies.
+
+    @property
+    def is_proposal(self) -> bool:
+        """True if there is one candidate, who only has to be confirmed."""
+        return len(self.candidates) == 1 and not self.doubt
 
 
 def extend_to_groups(directory: Directory, lab: str, matches: dict[Upload, Match]) -> None:

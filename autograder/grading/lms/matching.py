@@ -1,12 +1,11 @@
 """Decide which students each upload belongs to.
 
-The evidence is used in this order: the instructor's answer, the LMS's own ID, group membership, and finally the name. A
-name counts only if it fits exactly one listed student who has no other ID and whom no other upload claims.
+Only an exact key decides: the instructor's answer, an ID, a login, an email address, or a group that the instructor has
+named. `name_matching.py` deals with the other uploads.
 """
 
-import re
 import shlex
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable
 
 from sqlalchemy import select
@@ -15,11 +14,10 @@ from autograder.grading.course import CourseError, short_name
 from autograder.grading.gradebook.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.lms.brightspace_names import SEPARATOR
 from autograder.grading.lms.group_matching import Match, extend_to_groups
+from autograder.grading.lms.name_matching import NameMatcher, personal_id
 from autograder.grading.lms.student_index import RepositoryOwners, StudentIndex
 from autograder.grading.parsing.archive_names import BLACKBOARD, BRIGHTSPACE, CANVAS, FOLDER, MOODLE
-from autograder.grading.parsing.names import loose_name_key, name_key
-
-GROUP_WORD = re.compile(r"\d|\b(?:team|group|gruppe|groupe|grupo)\b", re.IGNORECASE)
+from autograder.grading.parsing.names import name_key
 
 
 def match_uploads(directory: Directory) -> dict[Upload, Match]:
@@ -45,14 +43,6 @@ def record_answer(directory: Directory, upload: Upload, students: Iterable[str])
     if problem := _contradiction(directory, upload, owners):
         raise CourseError(f"{upload.label} cannot be matched: {problem}. If that is wrong, correct the class list.")
     upload.chosen_owners = owners
-
-
-def format_question(upload: Upload, match: Match) -> str:
-    """Describe an ambiguous upload and how to resolve it without a prompt."""
-    return (
-        f"{upload.lab}: {upload.label} may be {' or '.join(match.candidates)}. To decide, run "
-        f"`ds101 collect {short_name(upload.lab)} --match {shlex.quote(upload.number)}=STUDENT`."
-    )
 
 
 def find_listed(directory: Directory, text: str) -> str:
@@ -103,42 +93,23 @@ class _Matcher:
             for lab in {upload.lab for upload in directory.uploads if upload.system == FOLDER}
         }
         self.by_canvas_id: dict[str, list[str]] = defaultdict(list)
-        self.first_last: dict[str, set[str]] = defaultdict(set)
-        self.last_first: dict[str, set[str]] = defaultdict(set)
-        self.similar: dict[str, set[str]] = defaultdict(set)
         for student in directory.listed():
-            first, last = student.first_name or "", student.last_name or ""
             self.by_canvas_id[numeric_lms_id(student)].append(student.id)
-            if name_key(first + last):
-                self.first_last[name_key(first + last)].add(student.id)
-                self.last_first[name_key(last + first)].add(student.id)
-                self.similar[loose_name_key(first + last)].add(student.id)
         self.groups: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
         for row in directory.session.scalars(select(Membership).order_by(Membership.student)):
             if directory.is_listed(row.student):
                 self.groups[row.lab][name_key(row.group_name)].append(row.student)
-        moodle = [upload for upload in directory.uploads if upload.system == MOODLE]
-        self.copies = Counter(upload.copy_key for upload in moodle)
-        brightspace = [upload for upload in directory.uploads if upload.system == BRIGHTSPACE]
-        # A site can be set up to show the last name first. One reversed name is not enough to conclude that.
-        keys = [name_key(upload.name.rpartition(SEPARATOR)[2]) for upload in (*moodle, *brightspace)]
-        reversed_names = sum(key in self.last_first for key in keys)
-        self.is_last_first = reversed_names > 1 + sum(key in self.first_last for key in keys)
-        # A Brightspace ID is the same in every lab, but a group may have the same one as a student.
-        self.brightspace_answers = {
-            (upload.number, upload.name): upload.chosen_owners
-            for upload in brightspace
-            if upload.chosen_owners and len(upload.chosen_owners) == 1
-        }
-        self.canvas_answers = {
-            upload.number: upload.chosen_owners
+        self.answers = {
+            (upload.system, personal_id(upload)): upload.chosen_owners
             for upload in directory.uploads
-            if upload.system == CANVAS and upload.chosen_owners and len(upload.chosen_owners) == 1
+            if personal_id(upload) and len(upload.chosen_owners or ()) == 1
         }
 
     def match_all(self) -> dict[Upload, Match]:
         uploads = self.directory.uploads
         certain = {upload: owners for upload in uploads if (owners := self._certain_owners(upload)) is not None}
+        named = {upload: owners[0] for upload, owners in certain.items() if self._is_linked_by_name(upload, owners)}
+        certain = {upload: owners for upload, owners in certain.items() if upload not in named}
         claims: dict[tuple[str, str], list[Upload]] = defaultdict(list)
         for upload, owners in certain.items():
             for student in owners:
@@ -148,45 +119,32 @@ class _Matcher:
             rivals = [other for student in owners for other in claims[upload.lab, student] if other is not upload]
             wins = all(upload.chosen_owners and not other.chosen_owners for other in rivals)
             if wins:
-                matches[upload] = Match(owners=tuple(owners), problem=self._unknown_members(upload))
+                submitter = owners[0] if len(owners) == 1 and not self._is_group_name(upload) else ""
+                matches[upload] = Match(tuple(owners), problem=self._unknown_members(upload), submitter=submitter)
             else:
-                matches[upload] = Match(candidates=tuple(owners), problem=_format_rivals(upload, rivals))
+                doubt = "Another upload is matched to the same student."
+                matches[upload] = Match(candidates=tuple(owners), doubt=doubt, problem=_format_rivals(upload, rivals))
+        others = [upload for upload in uploads if upload not in certain]
+        unclear = {upload: self._unclear_owners(upload) for upload in others if upload not in named}
+        matcher = NameMatcher(self.directory, matches, named)
+        for upload, match in matcher.match([upload for upload in others if not unclear.get(upload)]).items():
+            matches[upload] = match._replace(problem=self._unknown_members(upload))
+        for upload in filter(unclear.get, others):
+            free = sorted(student for student in unclear[upload] if (upload.lab, student) not in claims)
+            matches[upload] = Match(candidates=tuple(free), doubt="The ID or username is ambiguous.")
+        return {upload: matches[upload] for upload in uploads}
 
-        # A student's ID in Canvas or Brightspace is the same in every lab. A group's or Moodle's is valid for one.
-        def scope(upload: Upload) -> str:
-            is_personal = upload.system == BRIGHTSPACE and SEPARATOR not in upload.name
-            return upload.system if upload.system == CANVAS or is_personal else upload.lab
-
-        taken = {*claims, *((CANVAS, owners[0]) for owners in self.canvas_answers.values())}
-        named: dict[Upload, tuple[set[str], bool]] = {}
-        numbers: dict[tuple[str, str], set[str]] = defaultdict(set)
-        for upload, owners in certain.items():
-            if scope(upload) == BRIGHTSPACE and len(owners) == 1 and not self._is_group_name(upload):
-                numbers[BRIGHTSPACE, owners[0]].add(upload.number)
-        for upload in (upload for upload in uploads if upload not in certain):
-            students, is_exact = self._by_name(upload)
-            students = {
-                student for student in students if not {(upload.lab, student), (scope(upload), student)} & taken
-            }
-            named[upload] = students, is_exact
-            if is_exact:
-                for student in students:
-                    numbers[scope(upload), student].add(upload.number)
-        for upload, (students, is_exact) in named.items():
-            names = tuple(sorted(students))
-            if is_exact and len(names) == 1 and len(numbers[scope(upload), names[0]]) == 1:
-                matches[upload] = Match(owners=names)
-            else:
-                matches[upload] = Match(candidates=names, problem=self._unknown_members(upload))
-        return matches
+    def _is_linked_by_name(self, upload: Upload, owners: list[str]) -> bool:
+        """Return whether a folder is a student's only because a GitHub Classroom roster has that student's name."""
+        if upload.system != FOLDER or upload.chosen_owners is not None or len(owners) != 1:
+            return False
+        return owners[0] in self.index.linked_by_name and not self.index.by_identifier(upload.name)
 
     def _certain_owners(self, upload: Upload) -> list[str] | None:
         """Return the owners according to the instructor, an ID or a group, or None if only the name is known."""
         answer = upload.chosen_owners
-        if answer is None and upload.system == CANVAS:
-            answer = self.canvas_answers.get(upload.number)
-        if answer is None and upload.system == BRIGHTSPACE:
-            answer = self.brightspace_answers.get((upload.number, upload.name))
+        if answer is None:
+            answer = self.answers.get((upload.system, personal_id(upload)))
         is_listed = self.directory.is_listed
         if answer is not None and all(map(is_listed, answer)) and not _contradiction(self.directory, upload, answer):
             return answer
@@ -257,43 +215,10 @@ class _Matcher:
             return [self.directory.current_id(owner) for owner in upload.owners]
         return members
 
-    def _by_name(self, upload: Upload) -> tuple[set[str], bool]:
-        """Return the students whom an upload's name may refer to, and whether the name fits them exactly."""
-        if upload.is_anonymous:
-            return set(), False
+    def _unclear_owners(self, upload: Upload) -> set[str]:
+        """Return the students whom an upload's identifier may refer to, if it does not decide."""
         if holders := upload.system == CANVAS and self.by_canvas_id.get(upload.number):
-            return set(holders), False
-        if submitters := self.submitters.get(upload):  # A name is only a hint when the archive's ID is unknown.
-            hints = (self.similar.get(loose_name_key(name), set()) for name, _, _ in submitters)
-            return set().union(*hints), False
-        if named := self._by_identifier(upload):
-            return {*named, *self._group_members(upload)}, False
-        if candidates := self._by_repository(upload).candidates:
-            return set(candidates), False
-        name = upload.name
-        if upload.system == BRIGHTSPACE and loose_name_key(name) not in self.similar:
-            name = name.rpartition(SEPARATOR)[2]
-        is_last_first = upload.system == CANVAS or self.is_last_first or "," in name
-        index = self.last_first if is_last_first else self.first_last
-        # An earlier match stays a candidate, so that it survives when the student's name changes.
-        exact = set(filter(self.directory.is_listed, map(self.directory.current_id, upload.owners)))
-        if len(exact) > 1 and self.declared[upload.lab] is not None:  # Only one of them is the submitter.
-            exact = set()
-        similar = set(self.similar.get(loose_name_key(name), ()))
-        exact_name = index.get(name_key(name), set())
-        for hyphen in re.finditer("-", upload.name if upload.system == MOODLE else ""):
-            group, member = upload.name[: hyphen.start()], upload.name[hyphen.end() :]
-            similar |= self.similar.get(loose_name_key(member), set())
-            if not exact_name and self._is_group(upload, group):
-                exact_name = index.get(name_key(member), set())
-        exact |= exact_name
-        if upload.system == CANVAS:
-            without_id = set(self.by_canvas_id.get("", ()))
-            exact, similar = exact & without_id, similar & without_id
-        return (exact, True) if exact else (similar, False)
-
-    def _is_group(self, upload: Upload, prefix: str) -> bool:
-        """Distinguish the group in "Team 3-Ida Vogl" from the first half of the name in "Anna-Maria Lee"."""
-        has_copies = self.copies[upload.copy_key] > 1
-        is_known = any(name_key(prefix) in groups for groups in self.groups.values())
-        return has_copies or is_known or bool(GROUP_WORD.search(prefix))
+            return set(holders)
+        if named := not self.submitters.get(upload) and self._by_identifier(upload):
+            return {*named, *self._group_members(upload)}
+        return set(self._by_repository(upload).candidates)

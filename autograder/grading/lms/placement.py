@@ -1,18 +1,20 @@
 """Put every submission under the student it belongs to. `students`, `collect` and `grade` all call `reconcile`."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.files.folders import FolderError
-from autograder.grading.gradebook.identity import Directory, Discarded, Upload, full_name, open_directory
+from autograder.grading.gradebook.identity import Directory, Discarded, Upload, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.gradebook.student_lookup import StudentLookup
 from autograder.grading.lms.group_matching import Match, is_unrecorded_copy
-from autograder.grading.lms.matching import format_question, match_uploads, record_answer
+from autograder.grading.lms.match_questions import accept_proposals, format_advice, format_table
+from autograder.grading.lms.matching import match_uploads
 from autograder.grading.lms.worksheets import assign_worksheets
-from autograder.grading.parsing.archive_names import BRIGHTSPACE, CANVAS
-from autograder.grading.parsing.names import display_name, name_key, safe_id
+from autograder.grading.parsing.archive_names import BRIGHTSPACE, CANVAS, FOLDER, short_number
+from autograder.grading.parsing.names import display_name, safe_id
 from autograder.grading.submissions.group_copies import copy_within_groups
 from autograder.grading.submissions.lms_times import apply_submission_times
 from autograder.grading.submissions.moving import (
@@ -25,8 +27,7 @@ from autograder.grading.submissions.moving import (
 )
 from autograder.grading.submissions.submission_files import submissions
 
-# Asks who a submitter is, given the question. Returns students, or None if the instructor does not answer.
-Ask = Callable[[str], Sequence[str] | None]
+Ask = Callable[[str], bool]  # Asks the instructor a yes-or-no question.
 
 
 class Outcome(list[str]):
@@ -35,10 +36,16 @@ class Outcome(list[str]):
     complete = True
     # Called once the output and the messages have been written, so that a failed command can report them again.
     when_delivered: Callable[[], None] = staticmethod(lambda: None)
+    doubts: tuple[tuple[Upload, str], ...] = ()
 
     def problem(self, message: str) -> None:
         """Add a message that makes the command exit with a nonzero status."""
         self.append(message)
+        self.complete = False
+
+    def doubt(self, upload: Upload, reason: str) -> None:
+        """Add a row to the table of open questions that `conclude` shows. The reason says how to answer it."""
+        self.doubts += ((upload, reason),)
         self.complete = False
 
 
@@ -51,15 +58,24 @@ def reconcile_course(course: Course) -> Outcome:
     return outcome
 
 
-def reconcile(directory: Directory, outcome: Outcome) -> dict[Upload, Match]:
-    """Move submissions and their grades to the students they belong to, and return the matches."""
+def reconcile(directory: Directory, outcome: Outcome, accepted_lab: str = "") -> dict[Upload, Match]:
+    """Move submissions and their grades to the students they belong to, and return the matches.
+
+    The proposals for `accepted_lab` are confirmed first.
+    """
     for student in directory.students.values():  # Older gradebooks and formgrader accept any name.
         student.first_name = student.first_name and display_name(student.first_name)
         student.last_name = student.last_name and display_name(student.last_name)
     assign_worksheets(directory)
     directory.session.commit()
     _merge_placeholders(directory, outcome)
+    _register_named_folders(directory, outcome)
+    if accepted_lab:
+        accept_proposals(directory, match_uploads(directory), accepted_lab)
     matches = match_uploads(directory)
+    for upload, match in matches.items():
+        if match.submitter:  # The match then survives a change of the student's ID or email address.
+            directory.submitter(upload).student = match.submitter
     misplaced = {
         upload: upload.owners
         for upload, match in matches.items()
@@ -82,26 +98,20 @@ def reconcile(directory: Directory, outcome: Outcome) -> dict[Upload, Match]:
 
 
 def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
-    """Let the instructor resolve the ambiguous uploads, report those that remain, and set the submission times."""
+    """Offer the proposed matches, report the questions that remain, and set the submission times."""
     matches = match_uploads(directory)
-    for upload in directory.uploads:
-        retry = ""
-        while ask and matches[upload].candidates:
-            students = [directory.students[student_id] for student_id in matches[upload].candidates]
-            choices = "".join(f"\n  {student.id}: {full_name(student)} {student.email or ''}" for student in students)
-            directory.session.commit()  # Do not keep the gradebook locked while waiting.
-            answer = ask(f"{retry}{upload.lab}: who is {upload.label}?{choices}")
-            if answer is None:
-                break
-            try:
-                record_answer(directory, upload, answer)
-            except CourseError as error:
-                retry = f"{error}\n"
-            else:
-                matches = reconcile(directory, outcome)
-    for upload, match in matches.items():
-        if match.candidates:
-            outcome.problem(format_question(upload, match))
+    questions = {upload: match for upload, match in matches.items() if match.candidates}
+    directory.session.commit()  # Do not keep the gradebook locked while waiting.
+    table = format_table(questions, outcome.doubts)
+    if not (ask and any(match.is_proposal for match in questions.values())):
+        outcome += [table] if questions or outcome.doubts else []
+    elif ask(f"{table}\nAccept the proposals?"):
+        accept_proposals(directory, questions)
+        matches = reconcile(directory, outcome)
+        questions = {upload: match for upload, match in matches.items() if match.candidates}
+    if questions:
+        outcome.problem(format_advice(questions))
+    for match in matches.values():
         if match.problem:
             outcome.problem(match.problem)
     for lab in directory.course.labs():
@@ -124,6 +134,7 @@ def discard(directory: Directory, upload: Upload, outcome: Outcome) -> None:
             outcome.append(f"  The files of {owner} are in {folder.relative_to(directory.course.root)}.")
         delete_grades(directory, upload.lab, owner)
     directory.uploads.remove(upload)
+    directory.submitter(upload).student = ""
     session.flush()
     session.delete(upload)
     for owner in upload.owners:
@@ -169,6 +180,7 @@ def placeholder_for(directory: Directory, upload: Upload, *, may_reuse: bool = T
         choices.append(name)
     student_id = next(filter(is_available, [*choices, numbered]), None) or directory.unused_id(numbered)
     directory.add_student(student_id).lms_user_id = lms_id
+    directory.submitter(upload)  # Without this row, the placeholder would count as a match once it is listed.
     return student_id
 
 
@@ -240,17 +252,33 @@ def _merge_placeholders(directory: Directory, outcome: Outcome) -> None:
     directory.session.commit()
 
 
+def _register_named_folders(directory: Directory, outcome: Outcome) -> None:
+    """Record each folder that was made by hand under a student's full name as an upload, which can be confirmed."""
+    course, index = directory.course, StudentLookup(directory)
+    labs = course.labs()
+    held = {(upload.lab, owner) for upload in directory.uploads for owner in upload.owners}
+    for lab in labs:
+        for name in submissions(course.folder("submitted"), lab, labs):
+            if (lab, name) in held or directory.is_listed(name) or " " not in name or not index.by_name(name):
+                continue
+            if earlier := directory.session.get(Upload, (lab, FOLDER, short_number(name))):
+                outcome.problem(_format_conflict(lab, name, earlier.owners[0]))
+                continue
+            directory.uploads.append(Upload(lab, FOLDER, short_number(name), name, [name]))
+            directory.session.add(directory.uploads[-1])
+            directory.add_student(name)
+            directory.submitter(directory.uploads[-1])
+
+
 def _same_students(directory: Directory, folders: set[str], with_uploads: set[str]) -> dict[str, str]:
-    """Map each placeholder to the only listed student who has its LMS ID, or its ID as login, address or full name."""
+    """Map each placeholder to the only listed student who has its LMS ID, or its ID as login or address."""
     index: dict[tuple[str, str], set[str]] = defaultdict(set)
     for student in directory.listed():
         login, _ = directory.login_and_sis_id(student.id)
         for alias in (student.id, student.email or "", login):
             index["alias", alias.casefold()].add(student.id)
-        index["name", name_key(full_name(student))].add(student.id)
         index["lms", student.lms_user_id or ""].add(student.id)
     placeholders = sorted(name for name in {*directory.students, *folders} if not directory.is_listed(name))
-    names = Counter(name_key(name).rstrip("0123456789") for name in placeholders)
     same = {}
     for name in placeholders:
         lms_id = directory.students[name].lms_user_id if name in directory.students else None
@@ -261,8 +289,7 @@ def _same_students(directory: Directory, folders: set[str], with_uploads: set[st
         elif name in with_uploads:
             continue
         else:
-            is_unique_name = " " in name and names[name_key(name)] == 1 and bool(name_key(name))
-            candidates = index["alias", name.casefold()] or (index["name", name_key(name)] if is_unique_name else set())
+            candidates = index["alias", name.casefold()]
         if len(candidates) == 1:
             (same[name],) = candidates
     return same

@@ -42,7 +42,7 @@ def import_students(
         course: The course.
         path: The class list, in any format that `read_class_list` accepts.
         lab: The lab that the file's groups and participant numbers are for, if the instructor named one.
-        ask: Asks the instructor about an ambiguous submission. Without it, such submissions are reported.
+        ask: Asks whether to accept the proposed matches. Without it, they are reported.
         force: Whether to import a file that seems outdated, or from another course or assignment.
 
     Returns:
@@ -352,6 +352,8 @@ def _resolve_identifiers(directory: Directory, file: str, people: list[Person], 
         for person in people
         if (text := person.identifier)
     }
+    for person in (person for person in people if person.github):
+        index.record_link(person.github, person.identifier)
     claims = Counter(student for students in matches.values() for student in students)
     resolved = []
     for person in people:

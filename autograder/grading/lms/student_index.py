@@ -4,9 +4,9 @@ from collections import defaultdict
 from collections.abc import Container, Iterable
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import delete, select
 
-from autograder.grading.gradebook.identity import Directory, GitHubAccount, Membership, full_name
+from autograder.grading.gradebook.identity import Directory, GitHubAccount, Membership, NamedAccount, full_name
 from autograder.grading.gradebook.student_lookup import StudentLookup
 from autograder.grading.lms.repository_names import assignments_in, readings, repository_of
 from autograder.grading.parsing.names import loose_name_key, name_key
@@ -30,6 +30,8 @@ class StudentIndex(StudentLookup):
             if directory.is_listed(account.student)
         }
         self._with_accounts = set(self._accounts.values())
+        usernames = directory.session.scalars(select(NamedAccount.username))
+        self.linked_by_name = {self._accounts[username] for username in usernames if username in self._accounts}
         self._memberships = directory.session.scalars(select(Membership)).all()
         self._group_names = {name_key(row.group_name) for row in self._memberships}
         self._groups: dict[str, dict[str, list[frozenset[str]]]] = {}
@@ -37,6 +39,16 @@ class StudentIndex(StudentLookup):
     def by_lms_id(self, text: str) -> set[str]:
         """Return the students who have this ID in the LMS."""
         return self._get("lms", text)
+
+    def record_link(self, username: str, identifier: str) -> None:
+        """Record whether a roster links a GitHub username to a student only by name, unless the link is known."""
+        session = self._directory.session
+        is_key = self.by_identifier(identifier) or self.by_lms_id(identifier)
+        students = set() if is_key else self.by_name(identifier) - self.by_identifier(username)
+        if not students:
+            session.execute(delete(NamedAccount).filter_by(username=username))
+        elif self._accounts.get(username) not in students:
+            session.merge(NamedAccount(username))
 
     def by_folder(self, name: str) -> set[str]:
         """Return the students who have a folder's name as an identifier or as their GitHub username."""

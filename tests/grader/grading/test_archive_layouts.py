@@ -82,7 +82,7 @@ def test_gradescope_groups_resubmissions_and_unknown_members(course: Course) -> 
     assert placed(course) == {"ida": 3, "tom": 3, "eve": 3}
     assert timestamp(course, "eve") == "2026-10-12 00:34:00 UTC"
     outcome = collect_files(course, export((12, 2, [("Ben Kim", "other@example.edu")])))
-    assert "may be ben" in outcome[-1]
+    assert "ben      The name is not the same." in outcome[-2]
     assert collect(course, LAB, None, ["other@example.edu=ben"]).complete
     assert placed(course)["ben"] == 2
     with pytest.raises(CourseError, match=r"submission_metadata\.yml cannot be read"):
@@ -109,7 +109,7 @@ def test_one_folder_per_student_is_collected(course: Course, tmp_path: Path, for
     if form == "zip in a zip":
         outcome = collect_files(course, {"download/all.zip": source.read_bytes()})
     else:
-        outcome = collect(course, LAB, source)
+        outcome = collect(course, LAB, source, yes=True)
     assert placed(course) == {"ida": 1, "tom": 2, "ben": 3, "stranger": 4}
     assert "lost.ipynb: not collected" in "".join(outcome)
     assert not outcome.complete

@@ -128,7 +128,7 @@ def test_the_last_attempt_of_any_member_counts_for_a_group(course: Course) -> No
     (course.root / "groups.csv").write_text(
         "group,student\nFall 2026 - Red,ivogl\nFall 2026 - Red,suryani\n", encoding="utf-8"
     )
-    assert import_groups(course, course.root / "groups.csv").complete
+    assert import_groups(course, course.root / "groups.csv", LAB).complete
     assert placed(course) == {"ivogl": 3, "suryani": 3}
 
 
@@ -143,6 +143,7 @@ def test_a_time_that_cannot_be_read_is_an_error(course: Course) -> None:
 def test_the_grade_file_has_the_keys_and_the_column_of_the_gradebook(course: Course) -> None:
     collect_files(course, {attempt(1, "Ida Vogl"): 3})
     enroll(course, GRADEBOOK)
+    collect(course, LAB, None, yes=True)
     grade(course)
     lines = export(course, "lab01", "brightspace").splitlines()
     assert lines[0] == f"OrgDefinedId,Username,{COLUMN},End-of-Line Indicator"

@@ -105,6 +105,8 @@ def test_the_roster_links_usernames_before_or_after_collecting(course: Course) -
         '"identifier","github_username","github_id","name"\n"IDA@example.edu","owl","1","Tom Reyes"\n'
         '"Reyes, Tom","ida","2",""\n"ann","","",""\n"Ben Kim","kim","3",""\n"","stranger","4",""\n',
     )
+    assert placed(course) == {"ida": 1, "lab01-ida": 2, "lab01-kim": 3}
+    assert collect(course, LAB, None, yes=True).complete
     assert placed(course) == {"ida": 1, "tom": 2, "lab01-kim": 3}
     assert "skipped Ben Kim, who may be bk1 or bk2" in "".join(outcome)
     assert "skipped stranger" in "".join(outcome)
@@ -133,7 +135,7 @@ def test_a_name_that_may_be_another_users_is_not_guessed(course: Course, name: s
     enroll(course, CLASS + "ida-main,Ida,Main,\n")
     outcome = collect_files(course, repository(name, 1))
     assert placed(course) == {name: 1}
-    assert "may be" in outcome[-1]
+    assert "The ID or username is ambiguous." in outcome[-2]
 
 
 def test_a_students_subfolders_cannot_claim_other_students(course: Course) -> None:

@@ -66,7 +66,7 @@ def test_one_upload_counts_for_the_current_members(course: Course, entry: str) -
     declare(course)
     assert collect_files(course, {entry: 3}).complete
     assert placed(course) == dict.fromkeys(RED, 3)
-    assert declare(course, GROUPS.replace("Red,wli", "Red,bkim2")).complete
+    assert declare(course, GROUPS.replace("Red,wli", "Red,bkim2"), LAB).complete
     assert placed(course) == dict.fromkeys(("bkim", "bkim2", "ivogl"), 3)
 
 
@@ -80,8 +80,8 @@ def test_a_group_is_run_once_and_reviewed_once(course: Course) -> None:
     next(
         cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("grade_id") == written
     ).source = "Ours"
-    submit(course, "ivogl", notebook=notebook)
     declare(course)
+    submit(course, "ivogl", notebook=notebook)
     assert run(course)[0]
     assert calls(course) == 1
     assert "shared</td>" not in write_report(course, LAB, None).read_text(encoding="utf-8")
@@ -123,15 +123,15 @@ def test_a_group_is_run_once_even_if_its_notebook_is_repaired(course: Course) ->
     cells["check-decoder"].source += "\nprint('our own line')"
     notebook.cells[1].id = notebook.cells[0].id
     del notebook.cells[2]["id"]
-    submit(course, "ivogl", notebook=json.dumps(notebook).encode())
     declare(course)
+    submit(course, "ivogl", notebook=json.dumps(notebook).encode())
     assert run(course)[0]
     assert (calls(course), tuple(recorded(course))) == (1, RED)
 
 
 def test_an_undecided_group_is_retried_once_for_all_members(course: Course) -> None:
-    submit(course, "ivogl", do="open")
     declare(course)
+    submit(course, "ivogl", do="open")
     assert run(course)[0]
     assert calls(course) == 2
     assert all(grade.points is not None for student in RED for grade in recorded(course)[student].grades.values())
@@ -140,7 +140,7 @@ def test_an_undecided_group_is_retried_once_for_all_members(course: Course) -> N
 def test_different_uploads_by_one_group_are_reported_until_one_is_discarded(course: Course) -> None:
     files = {f"voglida_5001_900_{NOTEBOOK}": 3, f"kimben_5002_901_{NOTEBOOK}": 1}
     collect_files(course, files)
-    outcome = declare(course)
+    outcome = declare(course, lab=LAB)
     assert not outcome.complete
     assert "group Red has different uploads" in outcome[-1]
     assert placed(course) == {"ivogl": 3, "bkim": 1}
@@ -165,10 +165,14 @@ def test_copies_follow_a_submission_that_was_not_collected(course: Course) -> No
     assert placed(course) == {"bkim": 4, "wli": 2}
 
 
-def test_the_groups_of_the_course_leave_graded_labs_alone(course: Course) -> None:
-    collect_files(course, {f"ivogl/{NOTEBOOK}": 3})
-    grade(course)
-    assert "keep their groups" in declare(course)[-1]
+@pytest.mark.parametrize("route", ["archive", "by hand"])
+def test_the_groups_of_the_course_leave_collected_labs_alone(course: Course, route: str) -> None:
+    if route == "archive":
+        collect_files(course, {f"ivogl/{NOTEBOOK}": 3})
+    else:
+        submit(course, "ivogl", notebook=work(3))
+    assert "groups.csv --lab lab01`" in declare(course)[-1]
+    reconcile_course(course)
     assert placed(course) == {"ivogl": 3}
     declare(course, lab=LAB)
     assert placed(course) == dict.fromkeys(RED, 3)
@@ -176,9 +180,18 @@ def test_the_groups_of_the_course_leave_graded_labs_alone(course: Course) -> Non
     assert placed(course) == {"ivogl": 3}
 
 
+def test_a_collected_lab_keeps_the_groups_that_the_course_had(course: Course) -> None:
+    declare(course)
+    collect_files(course, {f"ivogl/{NOTEBOOK}": 3})
+    assert "keep their groups" not in "".join(declare(course))
+    assert "keep their groups" in declare(course, GROUPS.replace("Red,wli", "Red,bkim2"))[-1]
+    assert "`ds101 groups --individual --lab lab01`" in import_groups(course, None)[-1]
+    assert placed(course) == dict.fromkeys(RED, 3)
+
+
 def test_the_copies_in_an_older_moodle_archive_form_groups(course: Course) -> None:
     names = ("Team-1-Ida Vogl", "Team-1-Wei Li", "Team-2-Li Wei")
-    collect_files(course, {moodle(name, number): 3 for number, name in enumerate(names)})
+    collect_files(course, {moodle(name, number): 3 for number, name in enumerate(names)}, "1=wli")
     assert set(read_partners(course, LAB).values()) == {("ivogl", "wli")}
 
 

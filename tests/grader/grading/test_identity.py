@@ -119,9 +119,10 @@ def test_two_canvas_ids_are_never_merged(course: Course) -> None:
 @pytest.mark.extended
 def test_an_ambiguous_name_is_kept_and_reported_until_the_instructor_decides(course: Course) -> None:
     enroll(course, MOODLE_GRADEBOOK)
-    outcome = collect_files(course, TWO_KIMS, ask=lambda _: None)
+    outcome = collect_files(course, TWO_KIMS)
     assert not outcome.complete
-    assert "may be bkim1 or bkim2. To decide, run `ds101 collect lab01 --match 812=STUDENT`." in outcome[-1]
+    assert outcome[-2].count("bkim1 or bkim2  Several uploads have this name.") == 2
+    assert "`ds101 collect lab01 --match 811=STUDENT`" in outcome[-1]
     grade(course)
     with Gradebook(course.db_url) as book:
         book.find_grade("reflection-limit", LAB, LAB, "Ben Kim 811").manual_score = 2.0
@@ -137,15 +138,6 @@ def test_an_ambiguous_name_is_kept_and_reported_until_the_instructor_decides(cou
         assert column(exported(course), "student", "lab01_final") == {first: "3", second: "2", "ida": "", "tom": ""}
         assert scores(course)[first, "reflection-limit"][1] == 2.0
         assert sorted(path.name for path in course.folder("autograded").iterdir()) == ["bkim1", "bkim2"]
-
-
-def test_the_prompt_is_repeated_after_an_invalid_answer(course: Course) -> None:
-    enroll(course, MOODLE_GRADEBOOK)
-    questions, answers = [], iter([["nobody"], ["bkim2"]])
-    assert collect_files(course, TWO_KIMS, ask=lambda question: questions.append(question) or next(answers)).complete
-    assert "bkim1: Ben Kim bkim1@example.edu" in questions[0]
-    assert questions[1].startswith("There is no student 'nobody'")
-    assert placed(course) == {"bkim2": 1, "bkim1": 2}
 
 
 def test_one_student_cannot_be_given_two_submissions(course: Course) -> None:
@@ -167,7 +159,7 @@ def test_a_match_by_name_is_withdrawn_when_a_namesake_appears(course: Course) ->
 @pytest.mark.parametrize("name", ["Lee Maria", "María Lee", "Anna-Maria Lee"])
 def test_a_similar_name_is_not_matched_without_confirmation(course: Course, name: str) -> None:
     enroll(course, HEADER + "mlee,Lee,Maria,,\n")
-    assert "may be mlee" in collect_files(course, {moodle(name, 1): 1})[-1]
+    assert "  mlee  " in collect_files(course, {moodle(name, 1): 1}, yes=name != "Lee Maria")[-2]
     assert placed(course) == {name: 1}
 
 
@@ -281,7 +273,8 @@ def test_an_id_that_differs_only_in_case_is_the_same_student(course: Course, lis
 def test_two_folders_of_one_student_are_both_kept(course: Course) -> None:
     put(course, "ida", 1)
     put(course, "Ida Vogl", 2)
-    outcome = enroll(course, HEADER + "ida,Vogl,Ida,,\n")
+    assert not enroll(course, HEADER + "ida,Vogl,Ida,,\n").complete
+    outcome = collect(course, LAB, None, yes=True)
     assert not outcome.complete
     assert "the submission of Ida Vogl belongs to ida, who already has one" in outcome[-1]
     assert placed(course) == {"ida": 1, "Ida Vogl": 2}
