@@ -10,6 +10,7 @@ from autograder.grading.course import CourseError
 from autograder.grading.gradebook.identity import (
     COLUMN_TABLES,
     Directory,
+    Excusal,
     GitHubAccount,
     LmsMaximum,
     Membership,
@@ -21,7 +22,8 @@ from autograder.grading.lms.cell_history import SHOWN, CellEvent
 from autograder.grading.lms.class_lists import COLUMN_ID, NUMBER, ClassList, GradeColumn
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.scaling import parse_points, stated_maximum
-from autograder.grading.parsing.archive_names import BLACKBOARD, CANVAS
+from autograder.grading.lms.worksheets import other_assignment
+from autograder.grading.parsing.archive_names import BLACKBOARD, CANVAS, MOODLE
 from autograder.grading.parsing.names import is_lab_title
 
 MAX_EXAMPLES = 5
@@ -92,40 +94,44 @@ def changes_since(directory: Directory, before: Mapping[str, object]) -> str:
     return ", ".join(changed[:MAX_EXAMPLES]) + more
 
 
-def is_same_course(directory: Directory, class_list: ClassList) -> bool:
-    """Return whether a column ID proves that a file is from the course whose gradebook was imported."""
-    has_ids = class_list.system in (CANVAS, BLACKBOARD)
-    return has_ids and not _known_keys(directory, class_list.system).isdisjoint(_keys(class_list.grade_columns))
+def foreign_origin(directory: Directory, class_list: ClassList, lab: str, *, is_new_class: bool) -> str:
+    """Return why a file seems to be from another course or assignment, or "" if it does not.
 
-
-def other_course(directory: Directory, system: str, columns: Sequence[GradeColumn], *, is_new_class: bool) -> str:
-    """Return why a gradebook that shares no column ID with the earlier ones is another course's, or "".
-
-    Unknown students alone prove nothing, because they may be another section.
+    `is_new_class` says that most of its students are unknown, which alone proves nothing: they may be another section.
     """
-    labs = directory.course.labs()
-    by_lab = [(lab, column) for column in columns for lab in labs if is_lab_title(column.assignment, lab)]
-    for lab, column in by_lab:
-        if system in (CANVAS, BLACKBOARD) and (title := directory.column_title(system, lab)):
-            return f'Its column "{column.title}" has another ID than "{title}", which was imported earlier.'
+    system, columns, first = class_list.system, class_list.grade_columns, class_list.people[0]
+    if first.participant:
+        if lab and (reason := other_assignment(directory, lab, class_list.people)):
+            return reason
+        system, columns = MOODLE, [GradeColumn(MOODLE, "Grade", lab, first.maximum, class_list.worksheet_grades)]
+    labs, known = directory.course.labs(), _known_keys(directory, system)
+    shared = known & _keys(columns)
+    by_lab = [(name, column) for column in columns for name in labs if is_lab_title(column.assignment, name)]
+    if system in (CANVAS, BLACKBOARD):
+        if shared:
+            return ""
+        for name, column in by_lab:
+            if title := directory.column_title(system, name):
+                return f'Its column "{column.title}" has another ID than "{title}", which was imported earlier.'
     if not is_new_class:
         return ""
-    if (known := _known_keys(directory, system)) and columns and known.isdisjoint(_keys(columns)):
+    if known and not shared:
         return "Neither its students nor its columns are those of the gradebook that was imported earlier."
-    for lab, column in by_lab:
-        maximum, earlier = parse_points(column.maximum), parse_points(stated_maximum(directory, lab, system))
+    for name, column in by_lab:
+        maximum, earlier = parse_points(column.maximum), parse_points(stated_maximum(directory, name, system))
         if maximum and earlier and maximum != earlier:
-            return f"It has other students, and {lab} is out of {maximum:g} points instead of {earlier:g}."
-        values = directory.session.scalars(select(CellEvent.text).filter_by(lab=lab, system=system)).all()
+            return f"It has other students, and {name} is out of {maximum:g} points instead of {earlier:g}."
+        values = directory.session.scalars(select(CellEvent.text).filter_by(lab=name, system=system)).all()
         if 2 * _count_grades(column.cells.values()) > max(len(column.cells), 2) and not _count_grades(values):
-            return f"It has other students, who already have grades for {lab}."
+            return f"It has other students, who already have grades for {name}."
     return ""
 
 
-def forget_columns(directory: Directory, system: str) -> None:
-    """Forget the columns of another course. Its cells stay until a file replaces them, so that no edit is exposed."""
+def forget_course(directory: Directory, system: str, staying: Collection[str]) -> None:
+    """Forget another course's columns and excusals. Its cells stay until a file replaces them, to expose no edit."""
     directory.session.execute(delete(ImportedList).filter_by(system=system))
     directory.session.execute(delete(LmsMaximum).filter_by(system=system))
+    directory.session.execute(delete(Excusal).where(Excusal.student.not_in(staying)))
     if system in COLUMN_TABLES:
         directory.session.execute(delete(COLUMN_TABLES[system]))
 

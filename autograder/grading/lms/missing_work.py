@@ -19,6 +19,7 @@ from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.placement import Outcome, reconcile_course
 from autograder.grading.locking import lock_course
+from autograder.grading.submissions.all_late import all_late_holds
 from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.late_days import all_excused, submitters_of
 from autograder.grading.submissions.submission_files import invalid_folders, unknown_entries
@@ -28,7 +29,7 @@ def give_zeros(course: Course, lab: str) -> Outcome:
     """Give a zero to each student whose work is certainly missing, and say why any other student gets none.
 
     Raises:
-        CourseError: The lab has not been graded, there is no class list, or a submission's owner is unknown.
+        CourseError: The lab has not been graded, there is no class list, or an owner or the deadline is in doubt.
     """
     with lock_course(course):
         outcome = reconcile_course(course)
@@ -38,7 +39,8 @@ def give_zeros(course: Course, lab: str) -> Outcome:
                 raise CourseError(f"{lab} has no grades. Collect it, and run `ds101 grade {short_name(lab)}` first.")
             if not directory.listed():
                 raise CourseError("There is no class list. Import one with `ds101 students FILE`.")
-            if problem := _unmatched_work(directory, lab):
+            doubts = all_late_holds(directory, deadlines, lab).values()
+            if problem := _unmatched_work(directory, lab) or next(iter(doubts), ""):
                 raise CourseError(f"No zero was given. {problem}")
             obstacles = _obstacles(directory, deadlines, lab)
             zeros = [student for student, obstacle in obstacles.items() if not obstacle]

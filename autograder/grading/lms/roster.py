@@ -26,9 +26,9 @@ from autograder.grading.lms.class_lists import COLUMN_ID, ClassList, GradeColumn
 from autograder.grading.lms.list_changes import record_excusals, record_members
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
-from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets, other_assignment
+from autograder.grading.lms.worksheets import UNKNOWN_LAB, assign_worksheets
 from autograder.grading.locking import lock_course
-from autograder.grading.parsing.archive_names import MOODLE
+from autograder.grading.parsing.archive_names import BRIGHTSPACE, MOODLE
 from autograder.grading.parsing.names import is_lab_title, mentions_lab, name_key, safe_id
 from ds101.text import plural
 
@@ -72,25 +72,24 @@ def import_students(
         student_ids = enrollment.enroll_all()
         present = set(filter(None, student_ids.values()))
         is_new_class = 2 * (len(present) - enrollment.added) < min(len(present), len(earlier_ids))
-        doubt = _foreign_origin(directory, class_list, lab, is_new_class=is_new_class)
+        doubt = import_guards.foreign_origin(directory, class_list, lab, is_new_class=is_new_class)
         if doubt and not force:
             raise CourseError(
                 f"{path.name} seems to be from another course or assignment, so nothing was imported. {doubt} "
                 f"If this is the right file, run `{forced}`."
             )
-        is_other_class = is_new_class and class_list.system and not import_guards.is_same_course(directory, class_list)
-        starts_over = force and bool(doubt or is_other_class)
-        if starts_over and is_worksheet:
+        # Without column IDs, only --force can say that the new students replace the class instead of joining it.
+        starts_over = force and bool(doubt or (is_new_class and class_list.system in (MOODLE, BRIGHTSPACE)))
+        if doubt and is_worksheet:
             directory.session.execute(delete(Participant).filter_by(lab=lab))
+            starts_over = is_new_class
         elif starts_over:
-            import_guards.forget_columns(directory, class_list.system)
+            import_guards.forget_course(directory, class_list.system, present)
         outcome = Outcome([f"{len(people)} {plural(len(people), 'student')}, {enrollment.added} new."])
         outcome += [*class_list.warnings, *enrollment.warnings]
         # Students may not have joined GitHub Classroom yet, and a row without an ID may be anyone's.
         if not is_classroom_roster and all(student_ids.values()):
-            outcome += record_members(
-                directory, path.name, student_ids, earlier_ids, replaces_all=starts_over and is_new_class
-            )
+            outcome += record_members(directory, path.name, student_ids, earlier_ids, replaces_all=starts_over)
         if is_worksheet:
             sheet = _save_worksheet(directory, lab, student_ids, download_of(path))
             lab = "" if sheet.startswith(UNKNOWN_LAB) else sheet
@@ -117,20 +116,6 @@ def import_students(
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
     return outcome
-
-
-def _foreign_origin(directory: Directory, class_list: ClassList, lab: str, *, is_new_class: bool) -> str:
-    """Return why a file seems to be from another course or assignment, or "" if it does not."""
-    if import_guards.is_same_course(directory, class_list):
-        return ""
-    first = class_list.people[0]
-    if not first.participant:
-        return import_guards.other_course(
-            directory, class_list.system, class_list.grade_columns, is_new_class=is_new_class
-        )
-    column = GradeColumn(MOODLE, "Grade", lab, first.maximum, class_list.worksheet_grades)
-    reason = lab and other_assignment(directory, lab, class_list.people)
-    return reason or import_guards.other_course(directory, MOODLE, [column], is_new_class=is_new_class)
 
 
 class _Enrollment:

@@ -105,6 +105,19 @@ def test_the_right_gradebook_can_replace_a_wrong_first_one(course: Course) -> No
         enroll(course, blackboard("xy", 8))
 
 
+@pytest.mark.parametrize(
+    ("wrong", "right"),
+    [(canvas("xy", "EX", "Lab 1 (8)"), canvas("ab")), (moodle("xy"), moodle("ab"))],
+    ids=["canvas", "moodle"],
+)
+def test_a_forced_gradebook_leaves_no_row_for_the_other_class(course: Course, wrong: str, right: str) -> None:
+    enroll(course, wrong)
+    (course.root / "class.csv").write_text(right, encoding="utf-8")
+    force(course)
+    with open_directory(course) as directory:
+        assert (missing_students(directory), directory.excused(LAB)) == ({"x", "y"}, set())
+
+
 def test_the_right_worksheet_can_replace_a_wrong_first_one(course: Course) -> None:
     enroll(course, worksheet("ab", 100), LAB)
     with pytest.raises(CourseError, match="other participant numbers"):
