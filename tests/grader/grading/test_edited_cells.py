@@ -106,7 +106,7 @@ def test_an_edit_stays_until_the_instructor_replaces_that_value(saved_courses: S
     assert "but 0 in ds101" in ben
     assert f"ds101 export lab01 --format {name} --out-of 72 --replace ida`" in ida
     assert lms.export("IDA") == lms.export() == ({"ida": "6"}, [ben])
-    lms.show(ida="10.00")
+    lms.show(ida="10.00", ben="B+")
     assert lms.export() == ({}, [ben, ida.replace("9.00", "10.00")])
 
 
