@@ -79,7 +79,7 @@ def imported_facts(directory: Directory) -> dict[str, object]:
     for membership in session.scalars(select(Membership)):
         groups[membership.student][membership.lab] = membership.group_name
     for student in directory.listed():
-        identifiers = student.email, student.lms_user_id, directory.login_and_sis_id(student.id)
+        identifiers = (student.email or "").casefold(), student.lms_user_id, directory.login_and_sis_id(student.id)
         facts[f"the name or IDs of {student.id}"] = full_name(student), identifiers
         facts[f"the enrollment of {student.id}"] = student.id in missing
         facts[f"the groups of {student.id}"] = groups[student.id]
