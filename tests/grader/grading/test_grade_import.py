@@ -164,7 +164,7 @@ def test_a_group_is_graded_once_and_its_existing_feedback_is_updated(tmp_path: P
     import_students(course, tmp_path / "list.csv")
     answer(course, "ada", "Ours")
     (tmp_path / "groups.csv").write_text("group,student\nRed,ada\nRed,bob\n", encoding="utf-8")
-    import_groups(course, tmp_path / "groups.csv", "")
+    import_groups(course, tmp_path / "groups.csv", LAB)
     run(course)
     feedback(course, "lab01", Console(quiet=True))
     before = float(column(exported(course), "student", "lab01_final")["bob"])

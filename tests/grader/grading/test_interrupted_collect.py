@@ -33,7 +33,7 @@ def grade_class(course: Course) -> None:
     """Give two students 4 points for work that was on time."""
     (course.root / "deadlines.csv").write_text(DEADLINES.format("2020-10-12 23:59,UTC"), encoding="utf-8")
     enroll(course, CLASS)
-    collect(course, LAB, archive(course, ann=(12, 4), ben=(12, 4)))
+    collect(course, LAB, archive(course, ann=(12, 4), ben=(12, 4)), yes=True)
     grade(course)
 
 

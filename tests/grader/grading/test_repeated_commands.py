@@ -40,7 +40,7 @@ class Scenario(NamedTuple):
 
 
 SCENARIOS = {
-    "collect": Scenario("listed", "collect ps1 ../first.zip"),
+    "collect": Scenario("listed", "collect ps1 ../first.zip --yes"),
     "recollect": Scenario("returned", "collect ps1 ../second.zip", "ctrl-c", r"open .*\.ipynb"),
     "grade": Scenario("collected", "grade ps1 --jobs 1", "kill", "commit"),
     "regrade": Scenario("recollected", "grade ps1 --jobs 1"),
