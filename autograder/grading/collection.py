@@ -135,7 +135,7 @@ class Collect(ExchangeCollect):
         with self._staged(attempt, record, folder.parent.parent) as staging:
             if folder.is_dir():
                 earlier = read_record(folder)
-                order = _order(earlier and (earlier.claimed or earlier.time))
+                order = _order(earlier.claimed or earlier.time) if earlier else 0
                 supersede(Course.of(self.config), folder.parent.name, folder.name, order=order)
             folder.parent.mkdir(exist_ok=True)
             staging.rename(folder)
