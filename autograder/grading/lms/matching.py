@@ -6,7 +6,7 @@ named. `name_matching.py` deals with the other uploads.
 
 import shlex
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from sqlalchemy import select
 
@@ -26,6 +26,23 @@ def match_uploads(directory: Directory) -> dict[Upload, Match]:
     for lab in {upload.lab for upload in matches}:
         extend_to_groups(directory, lab, matches)
     return matches
+
+
+def unconfirmed_holders(directory: Directory, labs: Container[str]) -> set[str]:
+    """Return the placeholders who hold an upload that the instructor has yet to match, in any of these labs.
+
+    The LMS could identify such an upload by its number, but the student's status and extension would not apply.
+    What a release up to 2.1 collected is still exported by that number.
+    """
+    return {
+        owner
+        for upload, match in match_uploads(directory).items()
+        if match.candidates
+        and upload.lab in labs
+        and (upload.lab, upload.system, upload.number) in directory.submitters
+        for owner in upload.owners
+        if not directory.is_listed(owner)
+    }
 
 
 def record_answer(directory: Directory, upload: Upload, students: Iterable[str]) -> None:
