@@ -19,13 +19,24 @@ SHOWN, TAB = "ds101_shown", "ds101_tab"
 COMPARED = ("manual_score", "extra_credit", "auto_score", "max_score", "needs_manual_grade", "manual_comment")
 HANDLERS = "nbgrader.server_extensions.formgrader.apihandlers"
 PAGES = "nbgrader.server_extensions.formgrader.handlers"
-# Formgrader itself shows nothing if a save fails.
+# Formgrader itself shows nothing if a save fails, and its link to the next submission does not wait for the reply.
 NOTICE = """
 <div id="ds101-not-saved" class="alert alert-danger navbar-fixed-bottom text-center" role="alert" hidden>
   <b>Your entry was not saved.</b> The submission or its grade may have changed since you opened this page.
   Copy any text that you want to keep, and reload the page.
 </div>
-<script>$(document).ajaxError(() => $("#ds101-not-saved").show());</script>
+<script>
+$(document).ajaxError(() => {
+  $("#ds101-not-saved").show();
+  window.onbeforeunload = (event) => event.preventDefault();
+});
+$("nav a[href]").click((event) => {
+  if ($.active) {
+    event.preventDefault();
+    $(document).one("ajaxStop", () => location.assign(event.currentTarget.href));
+  }
+});
+</script>
 """
 
 # What each tab's last save left in its row. A tab may save again before the reply to that one arrives.
