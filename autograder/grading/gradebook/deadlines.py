@@ -85,6 +85,7 @@ class UnclearExtension:
     rule: DeadlineRule
     candidates: list[str]
     problem: str
+    student: str = ""  # as the row names them
 
 
 @dataclass(frozen=True)

@@ -29,7 +29,7 @@ def matched_deadlines(course: Course, session: Session) -> Deadlines:
     """Read a course's deadlines, with each extension under its student's ID, or else among the unclear ones."""
     deadlines = verified_deadlines(course, session)
     extensions = {key: rule for key, rule in deadlines.rules.items() if key[1]}
-    granted = _moodle_extensions(session)
+    granted = moodle_extensions(session)
     if not (extensions or deadlines.statuses or (granted and deadlines.rules)):
         return deadlines
     Record.metadata.create_all(session.connection())
@@ -50,7 +50,7 @@ def matched_deadlines(course: Course, session: Session) -> Deadlines:
             problem = f"{students[0]} has another row for {lab}. Remove one of the two."
         else:
             continue
-        unclear.append(UnclearExtension(lab, rule, students, f"{FILE} has a row for {text}, but {problem}"))
+        unclear.append(UnclearExtension(lab, rule, students, f"{FILE} has a row for {text}, but {problem}", text))
     for participant, until in granted.items():
         lab, lab_rule = participant.lab, rules.get((participant.lab, ""))
         if lab_rule is None:
@@ -77,7 +77,7 @@ def matched_deadlines(course: Course, session: Session) -> Deadlines:
     return replace(deadlines, rules=rules, unclear=unclear, statuses=statuses, errors=errors)
 
 
-def _moodle_extensions(session: Session) -> dict[Participant, datetime]:
+def moodle_extensions(session: Session) -> dict[Participant, datetime]:
     """Return the extensions in each lab's newest worksheet."""
     if not inspect(session.connection()).has_table(Observation.__tablename__):
         return {}

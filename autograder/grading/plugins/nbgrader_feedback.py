@@ -15,7 +15,7 @@ from nbgrader.converters.base import NbGraderException
 from autograder.grading.course import Course
 from autograder.grading.settings import is_configured
 from ds101.errors import Ds101Error
-lazy from autograder.grading.reports.feedback_files import PageWriter
+lazy from autograder.grading.reports.feedback_files import PageWriter, waiting_notice
 lazy from autograder.grading.submissions.finality import Standing, Term
 
 
@@ -34,9 +34,10 @@ def convert_notebooks(converter: Any) -> None:
     try:
         term = Term(Course.of(converter.config))
         standings = {lab: term.grades(lab, warn) for lab in {source.name for source in sources}}
+        notices = {lab: waiting_notice(term, lab) for lab in standings}
     except Ds101Error as error:
         warn(error)
-        standings = {}
+        standings, notices = {}, {}
     for source in sources:
         student, lab = source.parts[-2:]
         standing = standings.get(lab, {}).get(student, Standing(is_final=False))
@@ -44,7 +45,9 @@ def convert_notebooks(converter: Any) -> None:
             warn(f"The grade of {student} in {lab} is withheld, so it has no page.")
         elif not standing.is_final:
             warn(f"The grade of {student} in {lab} is not final, so its page has no score.")
-        writer.write(source, standing)
+        writer.write(source, standing, is_early=notices.get(lab) != "")  # Unreadable deadlines may still be open.
+    for lab in sorted(writer.incomplete_labs & notices.keys()):
+        warn(notices[lab])
     for student, message in writer.errors.items():
         converter.log.error("The page of %s could not be generated: %s", student, message)
     if writer.errors:

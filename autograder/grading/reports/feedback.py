@@ -54,7 +54,8 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     if not students:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     held = {student: standings[student].explanation for student in students if not standings[student].is_final}
-    converted, errors = generate_pages(course, lab, only, standings)
+    notices: list[str] = []
+    converted, errors = generate_pages(term, lab, only, notices.append)
     columns = (Column(header, overflow="fold") for header in ("Student", "Score", "Penalty", "Feedback"))
     table = Table(*columns, title=lab, title_justify="left")
     folder, names = course.folder("feedback"), course.notebook_names(lab)
@@ -71,6 +72,6 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     for reason in dict.fromkeys(held.values()):
         names = [student for student in held if held[student] == reason]
         out.print(plain(NOT_FINAL.format(listed(names), reason)), soft_wrap=True)
-    for warning in stale_warnings(course, lab):
+    for warning in [*stale_warnings(course, lab), *notices]:
         out.print(plain(warning), soft_wrap=True)
     return pages

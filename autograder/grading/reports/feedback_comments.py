@@ -3,6 +3,7 @@
 The grading page shows a comment as plain text, so the student gets plain text too. A comment from formgrader is
 Markdown, as in any nbgrader course. A check that a grader has decided says so, and no longer says that it is held.
 Until a grade is final, the checks' reports are left out, because they show points throughout.
+While anyone can still submit, so are the reports that would give a hidden test away.
 """
 
 import re
@@ -11,9 +12,10 @@ from typing import Any
 
 from nbformat import NotebookNode, v4
 from nbgrader.api import Grade, Gradebook
-from nbgrader.preprocessors import NbGraderPreprocessor
+from nbgrader.preprocessors import ClearHiddenTests, NbGraderPreprocessor
 
 from autograder.grading.assignments.edits import name_of
+from autograder.grading.assignments.questions import is_autograded, questions_of
 from autograder.grading.gradebook.grader_records import Import, check_comment, imports_of_grades
 from autograder.grading.gradebook.remarks import Remark, read_remarks, standing_remarks, with_remarks
 from autograder.grading.rubrics import fitting_comment, join_comments
@@ -25,6 +27,8 @@ HELD_NOTICE = re.compile(r"<p><b>Held for manual review\.([^<]*)</b></p>")
 PROVISIONAL = "This score is not final. Something has changed since it was given, so a grader will review it again."
 HELD_CHECK = "This check is held for manual review."
 WITHHELD = "The result appears here once your grade is final."
+LATER = "The details of this test appear once no one can submit this assignment anymore."
+IS_EARLY, OMITTED = "ds101_is_early", "ds101_omitted"  # whether anyone has time, and the cells that this affects
 IS_HELD, SUBMITTED = "ds101_is_held", "ds101_submitted"  # The resources that are shared with feedback_status.py.
 REVIEW_STYLE = "padding: .6em; border-left: 4px solid #337ab7; margin-bottom: .6em"
 
@@ -40,9 +44,28 @@ class CommentFormatter(NbGraderPreprocessor):
             ids = [grade.id for grade in submitted.grades]
             imports, logged = imports_of_grades(book.db, ids), read_remarks(book.db, ids)
             remarks = {key: standing_remarks(own, imports.get(key, [])) for key, own in logged.items()}
-            _format_cells(nb, grades, imports, remarks, is_held=resources[IS_HELD])
+            resources[OMITTED] = self._omit_hidden_tests(nb, grades) if resources[IS_EARLY] else set()
+            _format_cells(nb, grades, imports, remarks, resources[OMITTED], is_held=resources[IS_HELD])
             resources[SUBMITTED] = submitted.assignment.timestamp
         return nb, resources
+
+    def _omit_hidden_tests(self, notebook: NotebookNode, grades: dict[str, Grade]) -> set[str]:
+        """Remove the code and the results of the hidden tests, and return the names of their cells."""
+        remover, omitted = ClearHiddenTests(parent=self), set()
+        for cell in notebook.cells:
+            if not (is_autograded(cell) and (grade := grades.get(name_of(cell)))):
+                continue
+            [question] = questions_of([cell], grade.assignment.name, b"")
+            if question.is_test:
+                sources = (row.source or "" for row in grade.cell.notebook.source_cells if row.name == grade.name)
+                is_secret = any(remover.begin_test_delimeter in source for source in (cell.source, *sources))
+            else:  # The whole class is graded with the same trials, and a failure shows one of them with its seed.
+                is_secret = grade.auto_score != grade.max_score or "seed=" in str(cell.outputs)
+            remover.preprocess_cell(cell, {}, 0)  # A notebook that nbgrader alone has graded still has the code.
+            if is_secret:
+                cell.outputs = []
+                omitted.add(grade.name)
+        return omitted
 
 
 def _format_cells(
@@ -50,6 +73,7 @@ def _format_cells(
     grades: dict[str, Grade],
     imports: dict[str, list[Import]],
     remarks: dict[str, list[Remark]],
+    omitted: set[str],
     *,
     is_held: bool,
 ) -> None:
@@ -59,21 +83,24 @@ def _format_cells(
         own_imports = imports.get(grade.id, []) if grade else []
         own_remarks = remarks.get(grade.id, []) if grade else []
         if settings.get("solution") or settings.get("task"):
-            if _is_settled_reason(name_of(cell), checks):
+            if _has_unwanted_reason(name_of(cell), checks, omitted):
                 settings.comment = None
             _format_comment(settings, grade, own_imports, own_remarks)
         elif grade and cell.cell_type == "code":
             checks.append(grade)
             status = _withhold_report(cell, grade) if is_held else _apply_decision(cell, grade)
+            if grade.name in omitted:
+                status = f"{status} {LATER}".strip()
             _show_review(cell, status, own_imports, own_remarks)
         if settings.get("solution"):
             checks = []
 
 
-def _is_settled_reason(name: str, checks: list[Grade]) -> bool:
-    """Return whether the comment on a task only says why checks were held that have since been decided."""
+def _has_unwanted_reason(name: str, checks: list[Grade], omitted: set[str]) -> bool:
+    """Return whether a task's comment only says why checks were held, and that is settled or may quote a secret."""
     held = [grade for grade in checks if grade.auto_score is None]
-    if not held or any(grade.needs_manual_grade for grade in held):
+    is_secret = any(grade.name in omitted for grade in held)
+    if not held or (any(grade.needs_manual_grade for grade in held) and not is_secret):
         return False
     return not any(comment.manual_comment for comment in held[0].notebook.comments if comment.name == name)
 

@@ -7,7 +7,7 @@ instructor has edited moves to the folder above, so that `nbgrader release_feedb
 
 import shutil
 import warnings
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection
 from contextlib import chdir
 from glob import glob
 from pathlib import Path
@@ -21,19 +21,21 @@ from traitlets.config import Config
 
 from autograder.grading.assignments.hidden_files import HIDDEN_FOLDER
 from autograder.grading.assignments.source import log as silent_log
-from autograder.grading.course import Course
 from autograder.grading.files.folders import TEMPORARY_NAME, FolderError
 from autograder.grading.files.written_files import WrittenFiles
 from autograder.grading.gradebook.database import database_errors
-from autograder.grading.reports.feedback_comments import IS_HELD, CommentFormatter
+from autograder.grading.gradebook.identity import open_directory
+from autograder.grading.reports.feedback_comments import IS_EARLY, IS_HELD, OMITTED, CommentFormatter
 from autograder.grading.reports.feedback_status import with_status
-from autograder.grading.submissions.finality import Standing
+from autograder.grading.submissions.finality import Standing, Term
+from autograder.grading.submissions.remaining_time import remaining_time
+from autograder.grading.submissions.versions import listed
 
 
 def generate_pages(
-    course: Course, lab: str, only: Collection[str], standings: Mapping[str, Standing]
+    term: Term, lab: str, only: Collection[str], report: Callable[[str], object]
 ) -> tuple[set[Path], dict[str, str]]:
-    """Generate the pages of a lab, for all students or `only` for some.
+    """Generate the pages of a lab, for all students or `only` for some, and `report` what they leave out.
 
     Returns:
         The paths of the new pages, and the error of each student whose notebook could not be converted.
@@ -42,6 +44,7 @@ def generate_pages(
         FolderError: A file cannot be read or written.
         GradebookError: The gradebook cannot be read.
     """
+    course, standings, notice = term.course, term.grades(lab), waiting_notice(term, lab)
     config = Config(course.config)
     config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
     directory = CourseDirectory(config=config, log=silent_log)
@@ -50,8 +53,24 @@ def generate_pages(
         # nbgrader's own search treats folder names as glob patterns, and so misses `ada [she]`.
         for source in sorted(map(Path, glob(directory.format_path(directory.autograded_directory, "*", lab)))):
             if not only or source.parent.name in only:
-                writer.write(source, standings.get(source.parent.name, Standing(is_final=False)))
+                writer.write(source, standings.get(source.parent.name, Standing(is_final=False)), is_early=bool(notice))
+    if writer.incomplete_labs:
+        report(notice)
     return writer.pages, writer.errors
+
+
+def waiting_notice(term: Term, lab: str) -> str:
+    """Say for whom the details of a lab's hidden tests wait, or return an empty string if no one has time left."""
+    deadlines = term.deadlines(lab)
+    with open_directory(term.course) as directory:
+        ends = remaining_time(directory, deadlines, lab)
+    if not ends:
+        return ""
+    names = sorted(ends, key=ends.__getitem__, reverse=True)
+    return (
+        f"The feedback of {lab} leaves out the details of hidden tests, because {listed(names)} can still submit. "
+        f"Run this command again after {ends[names[0]]:%Y-%m-%d %H:%M %Z}, and return the new pages."
+    )
 
 
 class PageWriter:
@@ -60,11 +79,13 @@ class PageWriter:
     Attributes:
         pages: The paths of the new pages.
         errors: The error of each student whose notebook could not be converted.
+        incomplete_labs: The labs of the pages that leave out a hidden test.
     """
 
     def __init__(self, converter: Any) -> None:
         self.pages: set[Path] = set()
         self.errors: dict[str, str] = {}
+        self.incomplete_labs: set[str] = set()
         self._converter, self._directory = converter, converter.coursedir
         # A course's directory_structure can put the feedback below other folders.
         every_page = Path(self._directory.format_path(self._directory.feedback_directory, "*", "*"))
@@ -73,8 +94,10 @@ class PageWriter:
         for preprocessor in (*converter.preprocessors, CommentFormatter):
             self._exporter.register_preprocessor(preprocessor)
 
-    def write(self, source: Path, standing: Standing) -> None:
+    def write(self, source: Path, standing: Standing, *, is_early: bool) -> None:
         """Write the feedback for a folder in autograded/. A held grade gets no scores, and a withheld one no page.
+
+        A page that `is_early`, because someone can still submit, shows only the points of the hidden tests.
 
         Raises:
             FolderError: A file cannot be read or written.
@@ -88,7 +111,7 @@ class PageWriter:
         try:
             with chdir(self._directory.root):
                 self._converter.run_pre_convert_hook()
-                error = "" if standing.is_withheld else self._convert(notebooks, folder, standing)
+                error = "" if standing.is_withheld else self._convert(notebooks, folder, standing, is_early=is_early)
                 self._remove_outdated_files(folder, notebooks)
                 if error:
                     self.errors[student] = error
@@ -103,13 +126,15 @@ class PageWriter:
                 "Free up disk space or check the permissions, and run the same command again."
             ) from fault
 
-    def _convert(self, notebooks: list[Path], folder: Path, standing: Standing) -> str:
+    def _convert(self, notebooks: list[Path], folder: Path, standing: Standing, *, is_early: bool) -> str:
         """Write the pages of a submission, and return the error that prevented this, if there was one."""
         try:
             for notebook in notebooks:
                 resources = self._converter.init_single_notebook_resources(str(notebook))
-                resources[IS_HELD] = not standing.is_final
+                resources[IS_HELD], resources[IS_EARLY] = not standing.is_final, is_early
                 page, resources = self._exporter.from_filename(str(notebook), resources=resources)
+                if resources[OMITTED]:
+                    self.incomplete_labs.add(resources["nbgrader"]["assignment"])
                 if isinstance(page, str):
                     page = with_status(page, resources, self._converter.config, standing.late_days).encode(
                         errors="replace"

@@ -11,6 +11,7 @@
 - time_holds.py           holds the grades whose late penalty is in doubt
 - hold_warnings.py        warns about those holds
 - late_days.py            keeps the accounts of free late days
+- remaining_time.py       finds out who can still submit a lab, and until when
 - late_uploads.py         finds out how late a version without a certain time may be
 - canvas_downloads.py     finds the uploads that are late although Canvas did not mark them
 - group_times.py          gives a whole group the time that was written for one member

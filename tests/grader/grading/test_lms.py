@@ -128,13 +128,11 @@ def test_feedback_is_released_only_to_students_who_used_the_exchange(course: Cou
     exchange = tmp_path / "exchange"
     exchange.mkdir()
     exchange.chmod(0o777)
-    for student in ("ada", "bob"):
-        folder = course.root / "feedback" / student / LAB
-        folder.mkdir(parents=True)
-        (folder / f"{LAB}.html").write_text(f"well done, {student}", encoding="utf-8")
-    from_exchange = course.root / "feedback" / "ada" / LAB
+    from_exchange = submit(course, "ada")
+    submit(course, "bob")
     (from_exchange / "timestamp.txt").write_text("2026-10-12 10:00:00 UTC", encoding="utf-8")
     (from_exchange / "submission_secret.txt").write_text("secret", encoding="utf-8")
+    run(course)
     process = subprocess.run(
         [sys.executable, "-m", "nbgrader", "release_feedback", LAB],
         cwd=course.root,
@@ -145,4 +143,4 @@ def test_feedback_is_released_only_to_students_who_used_the_exchange(course: Cou
     assert process.returncode == 0, process.stderr
     assert "bob did not submit through the exchange" in process.stderr
     (page,) = (exchange / "ds101" / "feedback").glob("*.html")
-    assert page.read_text(encoding="utf-8") == "well done, ada"
+    assert page.read_bytes() == (course.root / "feedback" / "ada" / LAB / f"{LAB}.html").read_bytes()
