@@ -7,15 +7,16 @@ from collections.abc import Collection, Mapping, Sequence
 from nbgrader.api import Assignment
 from sqlalchemy import select
 
-from autograder.grading.course import CourseError, short_name
-from autograder.grading.gradebook.database import EXPORTED, MISSING_WORK
-from autograder.grading.gradebook.identity import Directory
+from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.gradebook.database import EXPORTED, MISSING_WORK, graded_before
+from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.student_lookup import StudentLookup
 from autograder.grading.lms.cell_history import RELEASED, SENT, SHOWN, CellEvent, CellHistory
 from autograder.grading.lms.class_lists import EXCUSED, NUMBER
 from autograder.grading.lms.lms_tables import CANVAS_EXCUSAL, Grades, LabGrade, final_cells
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.parsing.archive_names import CANVAS, MOODLE
+from autograder.grading.submissions.finality import Term
 
 EVERYONE = "all"
 
@@ -46,7 +47,7 @@ def without_edited_cells(
     histories = {lab: CellHistory(directory, lab, system) for lab in grades}
     remaining = {lab: dict(by_student) for lab, by_student in grades.items()}
     for lab, history in histories.items():
-        _add_earlier_exports(history)
+        _begin(history)
         command = ["ds101", "export", short_name(lab), *options, "--replace"]
         for student, cell in _edited(history, grades[lab], excusal).items():
             if student in released:
@@ -136,15 +137,29 @@ def _number(match: re.Match[str]) -> float:
     return float(f"{re.sub(r'[^-0-9]', '', match['whole'])}.{match['decimals'] or 0}")
 
 
-def _add_earlier_exports(history: CellHistory) -> None:
-    """Before a lab's first export with a history, add what a release up to 2.1 has recorded of its own exports."""
+def adopt_earlier_grades(course: Course, system: str) -> None:
+    """Count the final grades and zeros of a release up to 2.1 as sent, before a regrade replaces them.
+
+    Such a release recorded no zeros, and recorded its exports only in a course with free late days.
+    """
+    with open_directory(course) as directory:
+        begun = set(directory.session.scalars(select(CellEvent.lab).filter_by(system=system, student="")))
+        earlier = {lab: graded_before(directory.session, lab, (2, 2, 0)) for lab in set(course.labs()) - begun}
+    for lab in filter(earlier.get, earlier):
+        standings = Term(course).grades(lab).items()
+        finals = [(name, standing.final) for name, standing in standings if standing.is_final and name in earlier[lab]]
+        with open_directory(course) as directory:
+            zeros = directory.session.scalars(select(MISSING_WORK.c.student).filter_by(lab=lab))
+            _begin(CellHistory(directory, lab, system), [*((student, 0.0) for student in zeros), *finals])
+
+
+def _begin(history: CellHistory, finals: Sequence[tuple[str, float]] = ()) -> None:
+    """Start a lab's history, once, with the grades that a release up to 2.1 has sent."""
     if history.events[""]:
         return
-    history.add("", SENT, "")  # Today's exports fill that table too, even with the grades that they skip.
+    history.add("", SENT, "")  # Only once, because later exports fill EXPORTED even with the grades that they skip.
     directory, lab = history.directory, history.lab
-    session = directory.session
-    rows = session.execute(select(EXPORTED.c.student, EXPORTED.c.final).filter_by(lab=lab, is_in_lms=True)).all()
-    zeros = session.scalars(select(MISSING_WORK.c.student).filter_by(lab=lab)).all() if rows else ()
-    maximum = session.scalar(select(Assignment.max_score).where(Assignment.name == lab))
-    for student, final in [*((student, 0) for student in zeros), *rows]:
+    query = select(EXPORTED.c.student, EXPORTED.c.final).filter_by(lab=lab, is_in_lms=True)
+    maximum = directory.session.scalar(select(Assignment.max_score).where(Assignment.name == lab))
+    for student, final in [*directory.session.execute(query), *finals]:
         history.add(directory.current_id(student), SENT, f"{final:.2f}", maximum or 0)

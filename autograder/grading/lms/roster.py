@@ -3,6 +3,7 @@
 import shlex
 from collections import Counter, defaultdict
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 
 from sqlalchemy import delete
@@ -23,6 +24,7 @@ from autograder.grading.lms import import_guards
 from autograder.grading.lms.archive_files import Download, download_of
 from autograder.grading.lms.cell_history import NUMBERED, CellEvent, CellHistory
 from autograder.grading.lms.class_lists import COLUMN_ID, ClassList, GradeColumn, Person, read_class_list
+from autograder.grading.lms.edited_cells import adopt_earlier_grades
 from autograder.grading.lms.list_changes import record_excusals, record_members
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
@@ -115,6 +117,9 @@ def import_students(
         import_guards.record_import(directory, class_list)
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
+    if system := MOODLE if is_worksheet else class_list.system:
+        with suppress(CourseError):  # An invalid deadlines.csv has been reported already.
+            adopt_earlier_grades(course, system)
     return outcome
 
 

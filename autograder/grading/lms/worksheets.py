@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from sqlalchemy import select, update
 
-from autograder.grading.gradebook.identity import Directory, Observation, Participant
+from autograder.grading.gradebook.identity import Directory, Observation, Participant, Upload
 from autograder.grading.lms.cell_history import CellEvent
 from autograder.grading.lms.class_lists import Person
 from autograder.grading.parsing.archive_names import MOODLE
@@ -45,7 +45,8 @@ def other_assignment(directory: Directory, lab: str, people: Sequence[Person]) -
     """Return why a worksheet is not for this lab, or "". Moodle numbers the participants of each assignment anew."""
     participants = directory.participants()
     names: dict[str, dict[str, str]] = defaultdict(dict)  # by lab and number
-    for row in [*(upload for upload in directory.uploads if upload.system == MOODLE), *participants.values()]:
+    numbered: list[Upload | Participant] = [upload for upload in directory.uploads if upload.system == MOODLE]
+    for row in [*numbered, *participants.values()]:
         names[row.lab][row.number] = name_key(row.name)
     sheet, own = {person.participant: name_key(person.name) for person in people}, names.pop(lab, {})
     if sheet.items() & own.items():

@@ -13,7 +13,7 @@ from nbgrader.api import Gradebook, SubmittedAssignment
 from typer.testing import CliRunner
 
 from autograder.grading.course import Course, CourseError
-from autograder.grading.gradebook.database import EXPORTED, MISSING_WORK, open_gradebook, upsert
+from autograder.grading.gradebook.database import EXPORTED, MISSING_WORK, RELEASES, open_gradebook, upsert
 from autograder.grading.lms.export import export
 from autograder.grading.lms.missing_work import give_zeros
 from autograder.grading.lms.placement import Outcome
@@ -162,6 +162,14 @@ def test_the_grades_that_release_2_1_recorded_as_exported_are_no_edits(canvas: L
         upsert(session, EXPORTED, {"lab": LAB, "student": "ida", "is_in_lms": True, "final": 2, "late_days": ""})
     canvas.show(ida="4.00")
     assert canvas.export() == ({"ida": "6"}, [])
+
+
+def test_a_grade_of_release_2_1_counts_as_sent_if_the_import_precedes_the_regrade(canvas: Lms) -> None:
+    with open_gradebook(canvas.course) as book, book.transaction() as session:
+        session.execute(RELEASES.update().values(ds101_version="2.1.0"))
+    canvas.show(ida="6.00")
+    canvas.regrade(8)
+    assert canvas.export() == ({"ida": "8"}, [])
 
 
 def test_a_zero_that_was_never_exported_is_not_taken_for_the_one_in_the_lms(canvas: Lms) -> None:
