@@ -76,10 +76,8 @@ def choose_versions(
 
 def unchosen(source: Source, deadlines: Deadlines, students: Sequence[str]) -> list[str]:
     """Return the students whose versions would have to be compared."""
-    course = source.course
-    with open_directory(course) as directory:
-        rows = submissions_of(directory.session, source.lab) if course.counts_best else []
-        rows = [row for row in rows if row.student_id in students]
+    with open_directory(source.course) as directory:
+        rows = [row for row in submissions_of(directory.session, source.lab) if row.student_id in students]
         return [row.student_id for row in rows if version_doubt(directory, deadlines, row)]
 
 

@@ -1,13 +1,14 @@
 """An upload that the late penalty would reduce to zero does not replace an earlier one."""
 
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
 from unittest.mock import patch
 
 import grading_course
 import pytest
 from grading_course import LAB, feedback_page, make_course, scores, use_formgrader
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, work
+from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, work
 from nbgrader.api import Gradebook
 
 from autograder.grading.course import Course
@@ -17,7 +18,7 @@ from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.hold_warnings import hold_warnings
 
 pytestmark = pytest.mark.grading
-CLASS = "id,first_name,last_name\nida,Ida,Vogl\nben,Ben,Kim\n"
+CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\nben,Ben,Kim,\n"
 EXTENSION = "lab01,ida,2020-10-20 23:59"
 
 
@@ -122,6 +123,28 @@ def test_a_late_canvas_upload_is_held_until_its_time_shows_which_one_counts(cour
         assert f"Write the time to {path}" in hold_warnings(course)[0].replace("STUDENT", "ida").replace("\\", "/")
         (course.root / path).write_text(f"2020-10-{day} 09:00 UTC", encoding="utf-8")
     grade(course)
+    assert final(course) == "2"
+
+
+def test_an_earlier_upload_that_was_collected_by_the_deadline_needs_no_time(course: Course) -> None:
+    collect_files(course, {f"ida/{NOTEBOOK}": 2})
+    rule = f"lab,due,percent_per_day\nlab01,{datetime.now(UTC).isoformat()},100\n"
+    (course.root / "deadlines.csv").write_text(rule, encoding="utf-8")
+    collect_files(course, {f"ida/{NOTEBOOK}": 4})
+    (course.folder("submitted") / "ida" / LAB / "timestamp.txt").write_text("2999-01-01 09:00 UTC", encoding="utf-8")
+    grade(course)
+    assert final(course) == "2"
+
+
+def test_moodles_worksheets_show_which_upload_is_past_the_cutoff(course: Course) -> None:
+    header = "Identifier,Full name,Email address,Grade,Maximum grade,Last modified (submission)"
+    for day, points in {11: 2, 15: 4}.items():
+        saved = datetime(2020, 10, day, 12, tzinfo=UTC).timestamp()
+        collect_files(course, {moodle("Ida Vogl", 803): points}, saved=saved)
+        enroll(
+            course, f"{header}\nParticipant 803,Ida Vogl,ida@example.edu,,36,2020-10-{day} 09:00\n", LAB, saved=saved
+        )
+        grade(course)
     assert final(course) == "2"
 
 
