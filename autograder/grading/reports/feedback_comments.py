@@ -59,8 +59,8 @@ class CommentFormatter(NbGraderPreprocessor):
             if question.is_test:
                 sources = (row.source or "" for row in grade.cell.notebook.source_cells if row.name == grade.name)
                 is_secret = any(remover.begin_test_delimeter in source for source in (cell.source, *sources))
-            else:  # The whole class is graded with the same trials, and a failure shows one of them with its seed.
-                is_secret = grade.auto_score != grade.max_score or "seed=" in str(cell.outputs)
+            else:  # The whole class is graded with the same trials, and the card of a failure can replay one.
+                is_secret = grade.auto_score != grade.max_score or "replay=" in str(cell.outputs)
             remover.preprocess_cell(cell, {}, 0)  # A notebook that nbgrader alone has graded still has the code.
             if is_secret:
                 cell.outputs = []
