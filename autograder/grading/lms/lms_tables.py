@@ -11,6 +11,7 @@ from typing import NamedTuple
 from autograder.grading.course import CourseError, short_name
 from autograder.grading.gradebook.identity import Directory, full_name
 from autograder.grading.lms.list_changes import missing_students
+from autograder.grading.lms.matching import unconfirmed_holders
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.parsing.archive_names import ANONYMOUS, BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE
 from autograder.grading.parsing.names import name_key
@@ -68,8 +69,9 @@ def for_canvas(directory: Directory, grades: Grades, outcome: Outcome) -> Table:
     unmatched = _unmatched(directory)
     labs, cells = final_cells(grades, outcome, excused=CANVAS_EXCUSAL)
     identities, omitted = {}, omitted_students(directory, grades, outcome)
+    unconfirmed = unconfirmed_holders(directory, grades)  # The student's status and extension do not apply yet.
     for student_id, student in sorted(directory.students.items()):
-        if student_id in omitted:
+        if student_id in omitted or student_id in unconfirmed:
             continue
         login, sis_id = directory.login_and_sis_id(student_id)
         # A course that has never seen a Canvas ID, for example on JupyterHub, uses logins as student IDs.

@@ -4,9 +4,8 @@ A zero is stored apart from the submissions, and every export checks again that 
 later, an extension and an excusal therefore all take its place.
 """
 
-from datetime import UTC, datetime
+from datetime import UTC
 
-from nbgrader.api import Assignment
 from sqlalchemy import delete, select
 
 from autograder.grading.course import Course, CourseError, short_name
@@ -14,7 +13,6 @@ from autograder.grading.gradebook.database import MISSING_WORK, now, upsert
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import Directory, open_directory
-from autograder.grading.gradebook.late_penalty import DAY
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.placement import Outcome, reconcile_course
@@ -22,6 +20,7 @@ from autograder.grading.locking import lock_course
 from autograder.grading.submissions.all_late import all_late_holds
 from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.late_days import all_excused, submitters_of
+from autograder.grading.submissions.remaining_time import last_moments
 from autograder.grading.submissions.submission_files import invalid_folders, unknown_entries
 
 
@@ -112,23 +111,11 @@ def _obstacles(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str
             return f"The student's folder contains {', '.join(stray_files[student])}, which may be the work."
         if in_worksheet.intersection(group):
             return "Moodle's worksheet shows a submission. Download the submissions again, and collect them."
-        end = max((moment for member in group for moment in _ends(directory, deadlines, lab, member)), default=None)
+        ends = (moment for member in group for moment in last_moments(directory, deadlines, lab, member))
+        end = max(ends, default=None)
         if end and end >= now().replace(tzinfo=UTC):
             return f"The student has until {end:%Y-%m-%d %H:%M %Z}."
         return ""
 
     absent = (student.id for student in directory.listed() if student.id not in submitters | dropped)
     return {student: obstacle(student) for student in absent}
-
-
-def _ends(directory: Directory, deadlines: Deadlines, lab: str, student: str) -> list[datetime]:
-    """Return the end of the grace period and the free late days, under each rule that may be a student's."""
-    if deadlines.leaves_to_nbgrader(lab, student):
-        due = directory.session.scalar(select(Assignment.duedate).where(Assignment.name == lab))
-        return [due.replace(tzinfo=UTC)] if due else []
-    unclear = (row.rule for row in deadlines.unclear if row.lab == lab and student in row.candidates)
-    rules = filter(None, [deadlines.rule(lab, student), *unclear])
-    balance = max(deadlines.account(student).balances)
-    return [
-        (rule.due + rule.grace + min(balance, rule.max_late_days) * DAY).astimezone(rule.local_zone) for rule in rules
-    ]
