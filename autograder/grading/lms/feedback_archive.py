@@ -16,6 +16,7 @@ from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.lms.export import current_grades
 from autograder.grading.lms.feedback_names import RECIPIENTS, Recipients, name_pages
 from autograder.grading.lms.lms_tables import LabGrade
+from autograder.grading.lms.matching import unconfirmed_holders
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.locking import lock_course
 from autograder.grading.reports.feedback import select_students, write_pages
@@ -73,6 +74,8 @@ def write_archive(
         pages = write_pages(term, lab, out)
         withheld = _withheld(grades, pages)
         with open_directory(course) as directory:
+            unconfirmed = f"The owner is not confirmed. Run `ds101 collect {short_name(lab)}` with --yes or --match."
+            withheld |= dict.fromkeys(unconfirmed_holders(directory, [lab]), unconfirmed)
             recipients = RECIPIENTS[system](directory, lab, sorted(grades))
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
         files, left_out = _deliverable(recipients, wanted, withheld, results, system)

@@ -9,18 +9,19 @@ from sqlalchemy import select
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import DeadlineRule, Deadlines
 from autograder.grading.gradebook.extensions import moodle_extensions
-from autograder.grading.gradebook.identity import Directory
+from autograder.grading.gradebook.identity import Directory, ListEntry
 from autograder.grading.gradebook.late_penalty import DAY
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
-from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.submissions.late_days import all_excused
 
 
 def remaining_time(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, datetime]:
     """Return the last moment of everyone who still has time. Those who have submitted count, as they may resubmit."""
     students = {*directory.students, *deadlines.accounts, *(name for key, name in deadlines.rules if key == lab)}
-    students = set(map(directory.current_id, students))
-    students -= {"", *all_excused(directory, deadlines, lab), *missing_students(directory)}
+    entries = directory.session.scalars(select(ListEntry).order_by(ListEntry.list_number))
+    has_dropped = {directory.current_id(entry.student): entry.is_missing for entry in entries}
+    students = {student for student in map(directory.current_id, students) if student and not has_dropped.get(student)}
+    students -= all_excused(directory, deadlines, lab)
     for_all = last_moments(directory, deadlines, lab, "")
     ends = [("the class", end) for end in for_all]
     for student in sorted(students):
