@@ -14,7 +14,6 @@ from autograder.grading.assignments.source import Source
 from autograder.grading.course import short_name
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import Deadlines
-from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.score_validation import question_key
@@ -28,6 +27,7 @@ from autograder.grading.submissions.best_version import (
     version_doubt,
     work_of,
 )
+from autograder.grading.submissions.group_grades import share_grades
 from autograder.grading.submissions.history import History, Score, read_history, version_folder, write_history
 from autograder.grading.submissions.prepare import Prepared, Refused, prepare, submission_of
 from autograder.grading.workers.interface import RESUME_HINT, ClusterError, NoResult, Workers

@@ -20,5 +20,4 @@
 - judgments.py            keeps a person's points with the work that they judged
 - remarks.py              the comments that graders imported without points
 - reviews.py              reads which parts a grader has decided, and which are waiting
-- group_grades.py         shares manual grades and comments within a group
 """

@@ -6,13 +6,13 @@ import unicodedata
 from pathlib import Path
 
 from autograder.grading.course import Course, CourseError, short_name
-from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, GroupList, open_directory
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.unpacking import printable
 from autograder.grading.locking import lock_course
 from autograder.grading.parsing.spreadsheet import Table, read_table
+from autograder.grading.submissions.group_grades import share_grades
 from autograder.grading.submissions.late_days import submitters_of
 from ds101.text import plural
 

@@ -17,7 +17,6 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.database import now, open_gradebook
 from autograder.grading.gradebook.grader_records import Entry, Import, record_import
-from autograder.grading.gradebook.group_grades import record_shared
 from autograder.grading.gradebook.remarks import (
     ImportedRemark,
     Remark,
@@ -33,6 +32,7 @@ from autograder.grading.reports.tables import format_points, plain
 from autograder.grading.reports.written_answers import Answer, Question, StoredGrade, read_questions
 from autograder.grading.rubrics import WHOLE_RUBRIC, missed_items, without_completion
 from autograder.grading.submissions.finality import Term
+from autograder.grading.submissions.group_grades import record_shared
 from autograder.grading.submissions.staleness import stale_students
 from ds101.text import counted, join_names
 

@@ -31,7 +31,6 @@ from autograder.grading.gradebook.grader_records import (
     imports_of,
     submission_numbers,
 )
-from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.groups import Partners, read_partners
 from autograder.grading.gradebook.nbgrader_scores import NO_RESPONSE, submissions_with_grades
 from autograder.grading.gradebook.remarks import ImportedRemark, read_remarks
@@ -39,6 +38,7 @@ from autograder.grading.graded_notebooks import graded_notebooks
 from autograder.grading.parsing.names import name_key
 from autograder.grading.rubrics import mark_scheme_items
 from autograder.grading.submissions.answer_cells import answer_cells, answer_content
+from autograder.grading.submissions.group_grades import share_grades
 from autograder.grading.submissions.prepare import EDITED_LOCKED_CELL
 from autograder.notebooks.sanitize import HARMLESS
 

@@ -36,4 +36,5 @@
 - older_checks.py         finds the grades that change only when the instructor asks for a regrade
 - moving.py               moves files and grades from one student to another
 - group_copies.py         shares submissions that were not collected from an archive
+- group_grades.py         shares manual grades and comments within a group
 """

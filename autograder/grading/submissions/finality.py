@@ -13,13 +13,13 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import Gradebook, RecordedSubmission, open_gradebook
 from autograder.grading.gradebook.deadlines import WITHHELD, Account, Deadlines
 from autograder.grading.gradebook.extensions import student_deadlines
-from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.late_penalty import charge, days_late, raw_score, set_penalty
 from autograder.grading.gradebook.nbgrader_penalties import refresh_plugin_penalty
 from autograder.grading.gradebook.nbgrader_scores import submissions_with_grades
 from autograder.grading.gradebook.reviews import reviewed_grades
 from autograder.grading.submissions.group_copies import outdated_copies
+from autograder.grading.submissions.group_grades import share_grades
 from autograder.grading.submissions.history import read_history
 from autograder.grading.submissions.late_days import (
     Usage,

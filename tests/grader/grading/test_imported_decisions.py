@@ -8,7 +8,6 @@ from grading_answers import QUESTION, answer, graded_course, import_files, store
 from grading_course import LAB, feedback_page, make_course, run, scores, submit, use_formgrader
 from grading_fake import fake_grade
 
-from autograder.grading.gradebook.group_grades import share_grades
 from autograder.grading.lms.group_lists import import_groups
 from autograder.grading.lms.roster import import_students
 from autograder.grading.reports.answers import PageOptions, write_answers
@@ -16,6 +15,7 @@ from autograder.grading.reports.lost_points import HELD
 from autograder.grading.reports.report import write_report
 from autograder.grading.reports.written_answers import read_questions
 from autograder.grading.rubrics import completion_comment, deduction
+from autograder.grading.submissions.group_grades import share_grades
 from autograder.jobs import held
 
 pytestmark = pytest.mark.grading
