@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 from grading_course import LAB, make_course, submit
 from grading_lms import NOTEBOOK, collect_files, enroll, exported, grade, moodle, placed, work, zipped
+from rich.console import Console
 from sqlalchemy import delete
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.identity import Submitter, open_directory
 from autograder.grading.lms.archives import collect
+from autograder.grading.lms.feedback_archive import write_archive
 from autograder.grading.lms.missing_work import give_zeros
 from autograder.grading.lms.placement import Outcome, reconcile_course
 
@@ -64,14 +66,16 @@ def test_a_name_is_confirmed_in_the_first_week_only(course: Course, system: str)
 
 
 @pytest.mark.extended
-def test_an_unconfirmed_upload_is_not_exported_and_causes_no_zero(course: Course) -> None:
-    collect_files(course, {moodle("Ida Vogl", 11): 3}, yes=False)
+@pytest.mark.parametrize("system", ["moodle", "canvas"])
+def test_an_unconfirmed_upload_is_not_published_and_causes_no_zero(course: Course, system: str) -> None:
+    collect_files(course, {FOLDERS[system](1) + NOTEBOOK: 3}, yes=False)
     grade(course)
-    assert exported(course, "moodle") == []
+    assert exported(course, system) == []
+    assert "No archive was written" in write_archive(course, LAB, system, Console(quiet=True))[-1]
     with pytest.raises(CourseError, match="No zero was given"):
         give_zeros(course, LAB)
     collect(course, LAB, None, yes=True)
-    assert [row[LAB] for row in exported(course, "moodle")] == ["3"]
+    assert [row[LAB] for row in exported(course, system)] == ["3"]
 
 
 @pytest.mark.parametrize("answer", [True, False])
