@@ -121,6 +121,50 @@ KNOWN_FAULTS = {
         "course exchange latest; upload ada good blank 10; upload bob good blank 10; collect; grade; feedback; "
         "status bob withheld; release"
     ),
+    "a grade is corrected in the LMS": (
+        "course canvas latest; upload ada half blank 10; collect; grade; enter ada 9.5; gradebook; send"
+    ),
+    "an old gradebook is imported again": (
+        "course canvas latest; upload ada good blank 10; collect; grade; gradebook; ex bob; copy reimport 1; export"
+    ),
+    "another course's gradebook is imported": (
+        "course blackboard latest; upload ada good blank 10; collect; grade; last_term"
+    ),
+    "another lab's archive is collected": (
+        "course canvas latest; upload ada good blank 10; collect; in clocks mix_up quorums"
+    ),
+    "a copy of an old archive is collected": (
+        "course moodle latest; upload ada half blank 10; collect; upload ada good blank 11; collect; copy collect 10; "
+        "grade; final ada 8"
+    ),
+    "an unlisted student has a listed one's name": "course moodle latest; namesake ada",
+    "the next lab's groups are imported before grading": (
+        "course canvas latest; upload ada good blank 10; collect; next_groups ada bob; grade; export"
+    ),
+    "work is resubmitted after the cutoff": (
+        "course blackboard latest; penalty 100 100; upload ada half blank 12; upload ada good blank 13; collect; "
+        "grade; final ada 4"
+    ),
+    "the deadline has the wrong year": (
+        "course blackboard latest; upload ada good blank 10; upload bob good blank 10; collect; grade; wrong_year"
+    ),
+    "Canvas does not mark work that is known to be late": (
+        "course canvas latest; upload ada good blank 10; unmarked bob good blank 14; collect; grade; export"
+    ),
+    "feedback is returned during an extension": (
+        "course canvas latest; extend bob 16; upload ada zero blank 10; wait 14; collect; grade; feedback"
+    ),
+    "feedback is released after an extension": (
+        "course exchange latest; upload ada good blank 14; collect; grade; feedback; extend ada 14; release"
+    ),
+    "an old tab adds extra credit after a correction": (
+        "course canvas latest; upload ada good a 10; collect; grade; mark ann high; tab ada why; "
+        "override ann ada why 0.7; type_extra ada why 0.6; export"
+    ),
+    "an old tab comments on a replaced answer": (
+        "course canvas latest; upload ada good a 10; collect; grade; tab ada why; upload ada good b 11; collect; "
+        "grade; type_comment ada why"
+    ),
 }
 
 
@@ -137,7 +181,7 @@ def test_a_known_fault_stays_fixed(name, reset):
 
 
 # These seeds cover every system. CI leaves out the longest histories, and `KNOWN_FAULTS` covers their systems.
-@pytest.mark.in_ci("1", "4")
+@pytest.mark.in_ci("4")
 @pytest.mark.parametrize("seed", [0, 1, 4])
 def test_a_generated_history_of_one_lab_follows_the_manual(seed, reset):
     check(generate, seed, reset)

@@ -5,7 +5,7 @@ A step for another lab begins with its name, as in `late_days 3; in clocks due 1
 
 | Module | Job |
 |---|---|
-| `model`, `judgments`, `term` | The manual's rules. They import nothing from the grader. |
+| `model`, `judgments`, `cells`, `term` | The manual's rules. They import nothing from the grader. |
 | `steps`, `*_steps`, `world` | The steps, each of which changes both the real course and the model |
 | `properties` | What must be true of the grader's outputs |
 | `driver`, `formgrader` | The real commands and handlers |

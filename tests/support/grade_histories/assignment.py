@@ -10,6 +10,7 @@ from grade_histories.model import BLANK, CHECK_POINTS, CHECKS, WRITTEN, Work
 
 LABS = ("quorums", "clocks", "sagas")  # They differ only in their names. A step is about the first one by default.
 HIDDEN_TESTS = ("assert majority(4) == 3", "assert majority(6) == 4")
+HIDDEN_MESSAGE = "An even number of nodes needs more than half."  # what the first check says if it fails
 STUB = "# YOUR CODE HERE\nraise NotImplementedError()"
 
 
@@ -67,6 +68,7 @@ def _grade(question, points):
         return needs_manual_review(question, "The code imports a package that is not installed.")
     verdict = "holds" if points == question.points else "broken"
     verdicts = ((question.grade_id + TEST_SUFFIX, verdict),)
+    report = HIDDEN_MESSAGE if (question.grade_id, verdict) == (CHECKS[0], "broken") else verdict
     return QuestionGrade(
-        question.grade_id, float(points), question.points, verdicts, verdict, verdict, "", question.seed, question.size
+        question.grade_id, float(points), question.points, verdicts, report, report, "", question.seed, question.size
     )

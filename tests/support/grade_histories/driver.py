@@ -149,14 +149,14 @@ def write_tests(lab, version):
     _write(f"solutions/{lab}/{lab}.ipynb", assignment.source_notebook(version))
 
 
-def write_deadlines(labs):
+def write_deadlines(labs, year=lms_files.YEAR):
     rows = ["lab,student,due,timezone,percent_per_day,max_percent,max_late_days,status"]
     for lab in labs:
         policy = lab.policy
         penalty = f"{policy.percent_per_day},{policy.max_percent}"
-        rows.append(f"{lab.name},,2026-10-{policy.due} 23:59,UTC,{penalty},{policy.caps.get('', '')},")
+        rows.append(f"{lab.name},,{year}-10-{policy.due} 23:59,UTC,{penalty},{policy.caps.get('', '')},")
         for student in lms_files.STUDENTS:
-            due = f"2026-10-{policy.extensions[student]} 23:59" if student in policy.extensions else ""
+            due = f"{lms_files.YEAR}-10-{policy.extensions[student]} 23:59" if student in policy.extensions else ""
             cap, status = policy.caps.get(student, ""), policy.statuses.get(student, "")
             if (due, cap, status) != ("", "", ""):
                 rows.append(f"{lab.name},{student},{due},,,,{cap},{status}")
@@ -218,19 +218,23 @@ def feedback_page(lab, student):
 
 
 def feedback_archive(lab, lms):
-    """Write the feedback for an LMS, and return the archive's pages by recipient."""
+    """Write the feedback for an LMS, and return the archive's pages by recipient, and the command's messages."""
     Path("feedback.zip").unlink(missing_ok=True)
-    ds101(f"feedback {lab} --format {lms} --output feedback.zip")
+    messages = ds101(f"feedback {lab} --format {lms} --output feedback.zip")
     if not Path("feedback.zip").exists():
-        return {}
+        return {}, messages
     with ZipFile("feedback.zip") as archive:
-        return {lms_files.recipient_of(name): archive.read(name).decode() for name in archive.namelist()}
+        return {lms_files.recipient_of(name): archive.read(name).decode() for name in archive.namelist()}, messages
 
 
 def class_report(lab):
     Path("report.html").unlink(missing_ok=True)
     ds101(f"report {lab} --output report.html")
     return _read("report.html")
+
+
+def submitted_files(lab):
+    return {path: path.read_bytes() for path in Path("submitted").glob(f"*/{lab}/*.ipynb")}
 
 
 def work_in_folder(lab, folder):

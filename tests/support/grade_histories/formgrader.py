@@ -10,10 +10,13 @@ from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from nbgrader.api import Grade, Gradebook, MissingEntry
+from nbgrader.api import Comment, Grade, Gradebook, MissingEntry
+from tornado.web import HTTPError
 
 from autograder.grading.plugins.formgrader_edits import HANDLERS, hold_outdated_edits
 from grade_histories.assignment import work_in
+
+PAGES = "nbgrader.server_extensions.formgrader.handlers"
 
 
 @contextmanager
@@ -22,9 +25,10 @@ def running():
     with ExitStack() as stack:
         if HANDLERS not in sys.modules:  # While the module is loaded, opening any course applies those changes.
             stack.callback(sys.modules.pop, HANDLERS)
-        handler = import_module(HANDLERS).GradeHandler
-        stack.enter_context(patch.object(handler, "put", handler.put))
-        stack.enter_context(patch.object(Grade, "to_dict", Grade.to_dict))
+        handlers, pages = import_module(HANDLERS), import_module(PAGES)
+        methods = [(handlers.GradeHandler, "put"), (handlers.CommentHandler, "put"), (pages.SubmissionHandler, "get")]
+        for owner, name in [*methods, (Grade, "to_dict"), (Comment, "to_dict")]:
+            stack.enter_context(patch.object(owner, name, getattr(owner, name)))
         stack.callback(_gradebook.cache_clear)
         hold_outdated_edits()
         yield
@@ -47,17 +51,22 @@ def shown_automatic(lab, question, student):
     return get_grade(lab, student, question)["auto_score"]
 
 
-def put_grade(fields):
-    _put(sys.modules[HANDLERS].GradeHandler, fields)
-
-
-def put_comment(lab, student, question, text):
+def get_comment(lab, student, question):
     with _gradebook() as book:
-        fields = book.find_comment(question, lab, lab, student).to_dict()
-    _put(sys.modules[HANDLERS].CommentHandler, fields | {"manual_comment": text})
+        return book.find_comment(question, lab, lab, student).to_dict()
+
+
+def put_grade(fields):
+    return _put(sys.modules[HANDLERS].GradeHandler, fields)
+
+
+def put_comment(fields):
+    return _put(sys.modules[HANDLERS].CommentHandler, fields)
 
 
 def _put(handler, fields):
+    """Send all fields, as the page does, and return them as the reply leaves them, or None after an error."""
+    replies = []
     with _gradebook() as book:
         request = SimpleNamespace(
             gradebook=book,
@@ -66,10 +75,14 @@ def _put(handler, fields):
             settings={"nbgrader_bad_setup": False},
             log=getLogger("ds101.grading"),
             get_json_body=lambda: fields,
-            write=json.loads,
-            clear=lambda: None,
+            write=replies.append,
+            clear=replies.clear,
         )
-        handler.put(request, fields["id"])
+        try:
+            handler.put(request, fields["id"])
+        except HTTPError:
+            return None
+    return fields | json.loads("".join(replies))
 
 
 @cache

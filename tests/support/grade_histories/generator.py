@@ -6,6 +6,7 @@ Each history uses a few kinds of surprise often. This is swarm testing, and it f
 from random import Random
 
 from grade_histories.assignment import LABS
+from grade_histories.cells import EXCUSALS
 from grade_histories.lms_files import STUDENTS
 from grade_histories.model import BLANK, CHECKS, QUESTIONS, SCORES, WRITTEN
 
@@ -49,7 +50,8 @@ class _Generator:
     def _possible_kinds(self):
         kinds = [self.extensions, self.policy, self.policy, self.changed_tests, self.regrade, self.regrade_requests]
         kinds += [self.two_graders, self.old_files, self.edits, self.extra_credit, self.outputs]
-        kinds += [self.open_tabs]
+        kinds += [self.open_tabs, self.round_trip, self.round_trip, self.cutoff, self.early_feedback, self.mistakes]
+        kinds += [self.unmarked_upload] * (self.lms == "canvas")
         kinds += [self.old_download] * (self.lms != "exchange")
         kinds += [self.old_download, self.lone_file, self.rush, self.rush] * (self.lms == "moodle")
         kinds += [self.group_edits] * bool(self.grouping)
@@ -185,16 +187,19 @@ class _Generator:
 
     def open_tabs(self):
         for student, question in self.tabs:
-            yield f"type {student} {question} {self._points(question)}"
+            points = self._points(question)
+            if self._chance(0.5):  # Somebody else changes the grade first.
+                edit = f"{student} {question} {self._points(question)}"
+                yield self.pick([f"override ann {edit} --overwrite", f"edit {edit}", self._extra(student, question)])
+            typed = [f"type {student} {question} {points}", f"type_comment {student} {question}"]
+            yield from self.random.sample([*typed, f"type_{self._extra(student, question)}"], self.pick([1, 2]))
         self.tabs = [(student, self.pick(QUESTIONS)) for student in self._students()]
         for student, question in self.tabs:
             yield f"tab {student} {question}"
 
     def extra_credit(self):
         for student in self._students():
-            # Extra credit for a check could make different versions best for the members of a group.
-            question = WRITTEN if student in MEMBERS else self.pick(QUESTIONS)
-            extra = f"extra {student} {question} {self.pick([0.1, 0.6])}"
+            extra = self._extra(student, self.pick(QUESTIONS))
             yield self.pick([extra, extra, extra, *self._reviews(student)])
 
     def outputs(self):
@@ -202,7 +207,44 @@ class _Generator:
 
     def old_download(self):
         step = self.pick(["collect", "worksheet"]) if self.lms == "moodle" else "collect"
-        yield self._run(f"{step} {self.pick(self.days)}")
+        yield self._run(f"{self.pick(['', 'copy '])}{step} {self.pick(self.days)}")
+
+    def round_trip(self):
+        """Let people edit the LMS's gradebook between its imports and the uploads of exports."""
+        values = ["9.5", "3", "0", "", *([EXCUSALS[self.lms]] if self.lms in EXCUSALS else [])]
+        if self._chance(0.5):
+            yield self.pick(["send", "gradebook"])
+        for student in self._students():
+            yield f"enter {student} {self.pick(values)}".strip()
+        if self._chance(0.85):
+            yield self._run(self.pick(["gradebook", "worksheet"]) if self.lms == "moodle" else "gradebook")
+        if self._chance(0.4):
+            yield f"{self.pick(['', 'copy '])}reimport {self.pick([0, 1, 1, 2])}{self.pick(['', '', ' --force'])}"
+        yield self.pick(["send", "send", "send --replace all", f"send --replace {self.pick(STUDENTS)}"])
+
+    def cutoff(self):
+        yield f"penalty {self.pick(['100 100', '100 100', '50 100', '15 100'])}"
+        if self._chance(0.4):
+            yield from self.extensions()
+
+    def early_feedback(self):
+        changes = self.pick([self.extensions, self.extensions, self.regrade_requests])
+        if self.lms == "exchange":
+            yield from ["feedback", *changes(), "release"]
+        else:
+            yield from [*changes(), "feedback"]
+
+    def mistakes(self):
+        mistakes = [f"next_groups {' '.join(self._students())}"]
+        # Only these systems give their columns IDs, and only the others know their students by name alone.
+        has_ids = self.lms in ("canvas", "blackboard", "exchange")
+        mistakes += ["last_term" if has_ids else f"namesake {self.pick(self.uploaders[:4])}"]
+        mistakes += ["wrong_year"] * (self.lms != "canvas")
+        yield from self.random.sample(mistakes, 2)
+
+    def unmarked_upload(self):
+        yield self._upload(self.pick(self.uploaders), self.days[-1]).replace("upload", "unmarked")
+        yield from ["collect", "grade"]
 
     def lone_file(self):
         yield "download"
@@ -219,6 +261,10 @@ class _Generator:
     def regroup(self):
         self.is_grouped = not self.is_grouped
         yield self._run(f"group {' '.join(MEMBERS)}" if self.is_grouped else "ungroup")
+
+    def _extra(self, student, question):
+        # Extra credit for a check could make different versions best for the members of a group.
+        return f"extra {student} {WRITTEN if student in MEMBERS else question} {self.pick([0.1, 0.6])}"
 
     def _reviews(self, student):
         return [f"resolve {student}", f"comment {student}"]
@@ -239,7 +285,7 @@ class _TermGenerator:
             generator.manner = self.pick([generator.manner, "", ""])  # Interruptions take a lot of time.
         self.due_days = dict(zip(LABS, self.pick(DUE_DAYS), strict=True))
         kinds = [self.extensions, self.late_days, self.moved_deadline, self.penalty, self.caps, self.statuses]
-        kinds += [self.statuses, self.zeros]
+        kinds += [self.statuses, self.zeros, self.round_trip] + [self.mixed_up_archive] * (lms != "exchange")
         kinds += [self.canvas_excusals] * (lms == "canvas") * 2 + [self.withheld_pages] * (lms == "exchange")
         self.kinds = random.sample(kinds, KINDS_PER_HISTORY)
 
@@ -307,6 +353,12 @@ class _TermGenerator:
 
     def canvas_excusals(self, _):
         yield f"ex {' '.join(self._students())}"
+
+    def round_trip(self, lab):
+        return self.labs[lab].round_trip()
+
+    def mixed_up_archive(self, lab):
+        yield f"mix_up {self.pick([other for other in self.labs if other != lab])}"
 
     def zeros(self, _):
         yield "zeros"

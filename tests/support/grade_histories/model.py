@@ -63,7 +63,7 @@ class Policy:
     extensions: dict[str, int] = field(default_factory=dict)
     caps: dict[str, int] = field(default_factory=dict)  # `max_late_days` by student, and under "" for the class
     statuses: dict[str, str] = field(default_factory=dict)
-    excused_in_canvas: frozenset[str] = frozenset()
+    excused_in_lms: frozenset[str] = frozenset()
 
     def facts(self, student):
         penalty = self.due_day(student), self.percent_per_day, self.max_percent
@@ -73,13 +73,20 @@ class Policy:
         return max(self.due, self.extensions.get(student, self.due))
 
     def is_excused(self, student):
-        return self.statuses.get(student) == "excused" or student in self.excused_in_canvas
+        return self.statuses.get(student) == "excused" or student in self.excused_in_lms
+
+    def is_exception(self, student):
+        """Return whether the class's deadline may not apply to a student."""
+        return student in self.extensions or self.is_excused(student)
 
     def is_withheld(self, student):
         return self.statuses.get(student) == "withheld"
 
     def usable_days(self, student, balance):
         return 0 if self.is_excused(student) else min(balance, self.caps.get(student, self.caps.get("", balance)))
+
+    def last_day(self, student, balance):
+        return self.due_day(student) + self.usable_days(student, balance)
 
     def lateness(self, student, upload, balance):
         days_late = max(0, upload.day - self.due_day(student))
@@ -116,6 +123,9 @@ class Submission:
             if judgment.imported or judgment.was_in_formgrader
         ]
         return set(self.collected), set(self.timed), set(self.reported), judgments
+
+    def repeats_work(self):
+        return len({upload.work for upload in self.uploads}) < len(self.uploads)
 
     def judgment(self, question, work):
         return self.judgments[question, work.subject(question)]
@@ -166,8 +176,16 @@ class Submission:
         percent = 0 if policy.is_excused(student) else policy.lateness(student, version.upload, balance).percent
         return None if None in scores else sum(scores) * (100 - percent) / 100
 
-    def latest(self):
-        return self._versions(max(self.collected).work)
+    def latest(self, student, policy, balance):
+        """Yield each version that may count as the latest. One that the penalty reduces to zero replaces no other."""
+        works = list(dict.fromkeys(upload.work for upload in sorted(self.collected, reverse=True)))
+        for versions in product(*map(self._versions, works)):
+            in_time = [
+                version for version in versions if policy.lateness(student, version.upload, balance).percent < 100
+            ]
+            yield (in_time or versions)[0]
+            if policy.is_excused(student):
+                yield versions[0]
 
     def best(self, balances, policy, lucky_works):
         """Yield each version that may be the best one for the students who have these balances."""

@@ -2,9 +2,8 @@
 
 import re
 
-from grade_histories.lms_files import STUDENTS
+from grade_histories.assignment import HIDDEN_MESSAGE
 
-EXCUSALS = {"canvas": "EX", "brightspace": "Exempt"}
 ROUNDING = 0.011  # The penalty and the grade are each rounded to 0.01 points.
 
 
@@ -89,6 +88,26 @@ def check_archived_page(page, recipients, policy):
         raise Violation("shared balance", recipients[0], "the group's page mentions late days")
 
 
+def check_secrecy(recipient, page, students_with_time):
+    if students_with_time and HIDDEN_MESSAGE in page:
+        raise Violation("early feedback", "", f"{recipient} sees a hidden test, but {students_with_time[0]} has time")
+
+
+def check_waiting(students_with_time, messages):
+    for student in students_with_time:
+        if not re.search(rf"\b{student}\b", messages):
+            raise Violation("silent waiting", "", f"the command does not say that {student} has time")
+
+
+def check_typed_field(student, field, points, before, after, *, is_current):
+    """Require that a formgrader tab changes only the field in which a grader typed, or else holds the question."""
+    expected, actual = ((row["manual_score"], row["extra_credit"] or 0) for row in (before | {field: points}, after))
+    if actual != expected and (is_current or not after["needs_manual_grade"]):
+        raise Violation("old tab", student, f"the points and the extra credit are {actual}, but should be {expected}")
+    if is_current and after["needs_manual_grade"] and (after["manual_score"], after["auto_score"]) != (None, None):
+        raise Violation("needless review", student, f"{field} was typed in a current tab")
+
+
 def check_comments(student, text, judgment):
     if judgment.was_in_formgrader:  # It can replace the imported comments.
         comments = [judgment.comment]
@@ -127,17 +146,39 @@ def check_report(page, grades):
             raise Violation("report", student, f"the histogram has {ranges}, but the grade is {grade.final:g}")
 
 
-def check_lms_file(system, published, messages, grades, policy):
-    """Check the cells of a file for an LMS, which are listed by student."""
-    for student in STUDENTS:
-        final = grades[student].final if student in grades else None
-        expected = None if final is None else f"{final:g}"
-        if policy.is_withheld(student):
-            expected = None
-        elif policy.is_excused(student):
-            expected = EXCUSALS.get(system)
-        if published.get(student) != expected:
-            raise Violation("LMS file", student, f"{system} gets {published.get(student)}, but should get {expected}")
-        is_left_out = expected is None and (final is not None or policy.is_excused(student))
-        if is_left_out and not re.search(rf"\b{student}\b", messages):
-            raise Violation("silent omission", student, f"the export for {system} does not name the student")
+def value_for_lms(system, student, grade, policy):
+    """Return what ds101 has for a student's cell, or None if it has nothing."""
+    if policy.is_withheld(student):
+        return None
+    if policy.is_excused(student):
+        return "EX" if system == "canvas" else None
+    if grade is None or grade.final is None:
+        return None
+    return f"{min(grade.final, 10) if system == 'moodle' else grade.final:g}"  # Moodle rejects more than the maximum.
+
+
+def check_lms_cell(system, student, cell, expected):
+    if cell != expected:
+        raise Violation("LMS file", student, f"{system} gets {cell}, but should get {expected}")
+
+
+def check_skipped_cell(student, value, column, messages):
+    """Require that an export skips only a person's value, and gives both values and the way to replace it."""
+    if not column.may_skip(student):
+        raise Violation("needless skip", student, f"{value} is missing, and the LMS has {column.known[student]}")
+    lines = " ".join(re.findall(rf".*\b{student}\b.*", messages))
+    named = {_plain(word) for word in re.findall(r"\d+(?:\.\d+)?|\w+", lines)}
+    typed = {_plain(cell.text) for cell in column.known[student]}
+    if value not in typed and not (value in named and typed & named and "--replace" in messages):
+        raise Violation("silent skip", student, f"the export does not say that it keeps {typed} instead of {value}")
+
+
+def check_omission(student, grade, policy, messages):
+    """Require that an export names a student whose status keeps them out of the file."""
+    is_withheld = policy.is_withheld(student) and grade and grade.final is not None
+    if (is_withheld or policy.is_excused(student)) and not re.search(rf"\b{student}\b", messages):
+        raise Violation("silent omission", student, "the export does not name the student")
+
+
+def _plain(value):
+    return f"{float(value):g}" if value[:1].isdigit() else value

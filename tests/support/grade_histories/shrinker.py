@@ -66,4 +66,4 @@ def _without_others(steps, student):
 
 
 def _simplified(step):
-    return re.sub(r"\b(twice|kill \d+|fail \d+) ", "", step)
+    return re.sub(r"\b(twice|copy|kill \d+|fail \d+) ", "", step)

@@ -3,11 +3,13 @@
 from functools import partial
 from operator import call
 
-from grade_histories import assignment, driver, interruptions, lms_files, properties
+from grade_histories import driver, interruptions, lms_files, properties
 from grade_histories.assignment import LABS
+from grade_histories.feedback_steps import FeedbackSteps
 from grade_histories.formgrader_steps import FormgraderSteps
+from grade_histories.gradebook_steps import GradebookSteps
 from grade_histories.lms_files import STUDENTS
-from grade_histories.model import QUESTIONS
+from grade_histories.mistake_steps import MistakeSteps
 from grade_histories.page_steps import PageSteps
 from grade_histories.properties import Violation
 from grade_histories.shortcuts import Clock
@@ -31,7 +33,7 @@ class History:
         self.worlds[lab].step(text)
 
 
-class Steps(SubmissionSteps, PageSteps, FormgraderSteps):
+class Steps(SubmissionSteps, PageSteps, FormgraderSteps, GradebookSteps, FeedbackSteps, MistakeSteps):
     """All steps of one lab. One such as `extend ada 14` calls the method of that name with the other words."""
 
     def step(self, text):
@@ -56,41 +58,9 @@ class Steps(SubmissionSteps, PageSteps, FormgraderSteps):
         grades = {name: world.check_table(rows) for name, world in self.worlds.items()}
         properties.check_same_grades("export of all labs", grades[self.name], self.export())
 
-    def feedback(self):
-        if self.term.lms in ("canvas", "moodle"):
-            for recipient, page in driver.feedback_archive(self.name, self.term.lms).items():
-                is_shared = recipient == lms_files.GROUP or (self.term.lms == "canvas" and recipient in self.lms_group)
-                properties.check_archived_page(page, self.lms_group if is_shared else [recipient], self.lab.policy)
-        else:
-            self.ds101(f"feedback {self.name}")
-        for student, grade in self._submitted(self.export()).items():
-            page = driver.feedback_page(self.name, student)
-            if not self.lab.policy.is_withheld(student):
-                self._check_page(student, page, grade)
-            elif page:
-                raise Violation("withheld feedback", student, "feedback/ has a page")
-
-    def release(self):
-        """Return the pages in feedback/ through the exchange. They may be older than a student's status."""
-        driver.release_feedback(self.name)
-        for student, submission in self.lab.submissions.items():
-            released = (lms_files.has_feedback_in_exchange(self.name, student, upload) for upload in submission.uploads)
-            if self.lab.policy.is_withheld(student) and any(released):
-                raise Violation("withheld feedback", student, "the exchange has a page")
-
     def report(self):
         page = driver.class_report(self.name)
-        properties.check_report(page, self._submitted(self.export()))
-
-    def publish(self, system="brightspace"):
-        rows, messages = self.run_export(f"{self.name} --format {system} --no-scale")
-        cells = {lms_files.student_in(row): row[title] for row in rows for title in row if self.name in title}
-        cells = {student: cell if cell.isalpha() else f"{float(cell):g}" for student, cell in cells.items()}
-        if grades := self.export():
-            properties.check_lms_file(system, cells, messages, grades, self.lab.policy)
-            for student, grade in grades.items():
-                if grade.final is not None and not self.lab.policy.is_withheld(student):
-                    self.published[student] = grade.final
+        properties.check_report(page, self.submitted(self.export()))
 
     def zeros(self):
         self.ds101(f"zero-missing {self.name}")
@@ -113,6 +83,12 @@ class Steps(SubmissionSteps, PageSteps, FormgraderSteps):
         for world in worlds:
             if world.lab.has_zeros:
                 world._require_zeros()
+
+    def copy(self, *step):
+        """Import a copy of a file that has been imported before. The copy has today's date."""
+        self.is_copying = True
+        self.step(" ".join(step))
+        self.is_copying = False
 
     def twice(self, *step):
         self._step_with(self._run_twice, step)
@@ -144,23 +120,6 @@ class Steps(SubmissionSteps, PageSteps, FormgraderSteps):
         command()
         properties.check_same_grades("interrupted command", expected, self.read_export()[0])
         return output
-
-    def _submitted(self, grades):
-        """Leave out the zeros for missing work."""
-        return {student: grade for student, grade in grades.items() if self.submission_of(student).collected}
-
-    def _check_page(self, student, page, grade):
-        properties.check_feedback_score(student, page, grade)
-        if grade.final is None:
-            return
-        work = assignment.work_in(page)
-        scenarios = self.term.outcomes(self.lab, student)
-        scenarios = [[outcome for outcome in scenario if outcome.work == work] for scenario in scenarios]
-        properties.check_grade(student, grade, scenarios)
-        if self.term.late_days:
-            properties.check_feedback_days(student, page, scenarios)
-        for question in QUESTIONS:
-            self.check_comments(student, page, work, question)
 
     def _grade_until_known(self, field, mark):
         """Grade the lab until the export has one field of every submitter's grade."""

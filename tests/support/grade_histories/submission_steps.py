@@ -1,13 +1,14 @@
 """The steps in which students upload their work, and the instructor collects and grades it."""
 
 import re
-from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from grade_histories import driver, lms_files
+from grade_histories.cells import Cell
 from grade_histories.model import Upload, Work
+from grade_histories.properties import Violation
 from grade_histories.world import MINUTES_PER_DAY, World
 
 EVENING = MINUTES_PER_DAY - 3
@@ -16,15 +17,21 @@ EVENING = MINUTES_PER_DAY - 3
 class Download(NamedTuple):
     """What the LMS had at some time. The instructor saves the archive and Moodle's worksheet together."""
 
-    time: datetime
+    time: tuple[int, int]
     uploads: dict[str, list[Upload]]
+    cells: dict[str, Cell]
     used: set[str]  # the files that a command has read
+
+    def is_like(self, other):
+        return (self.uploads, self.cells) == (other.uploads, other.cells)
 
 
 class SubmissionSteps(World):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.downloads = []
+        self.worksheets = set()  # the texts that have been imported
+        self.matched = set()  # the students whose uploads ds101 has had a chance to ask about
 
     def wait(self, day):
         if int(day) > self.term.day:
@@ -41,6 +48,15 @@ class SubmissionSteps(World):
         if self.term.lms == "exchange":
             lms_files.submit_to_exchange(self.name, student, upload)
 
+    def unmarked(self, student, code, answer, day):
+        """Upload work that Canvas does not mark late. An archive from just before shows that it was not there yet."""
+        self.wait(day)
+        self.step("download")
+        self.step("collect")
+        if self.downloads[-1].uploads:
+            self.step(f"upload {student} {code} {answer} {day}")
+            self.lab.unmarked.add(self.lab.submissions[student].uploads[-1])
+
     def download(self):
         """Download the files again, even if nobody has uploaded anything since the last time."""
         self.downloads.append(self._new_download(self.term.day, self.term.minute))
@@ -48,26 +64,33 @@ class SubmissionSteps(World):
     def collect(self, day=None):
         """Collect the current files, or those from the end of an earlier day. The exchange has only current ones."""
         lms = self.term.lms
-        download = self._download(None if lms == "exchange" else day)
-        if not download.uploads:
+        download = self._download(None if lms == "exchange" else day, lms_files.ARCHIVE)
+        if not download or not download.uploads:
             return
         if lms == "exchange":
             self.run_command(partial(driver.collect_from_exchange, self.name))
         else:
-            lms_files.write_archive(lms, self.lab, download.uploads, self.lms_group, download.time)
-            self.ds101(f"collect {self.name} {lms_files.ARCHIVE}")
+            self.write_archive(download)
+            self._confirm_matches(download, self._import(download, f"collect {self.name} {lms_files.ARCHIVE}"))
         for student, uploads in download.uploads.items():
             self.lab.submissions[student].collect(uploads)
         self._use(download, lms_files.ARCHIVE)
 
     def worksheet(self, day=None):
-        if self.term.lms != "moodle":
+        if self.term.lms != "moodle" or not (download := self._download(day, lms_files.WORKSHEET)):
             return
-        download = self._download(day)
-        lms_files.write_worksheet(download.uploads, self.lms_group, download.time)
-        self.ds101(f"students {lms_files.WORKSHEET} --lab {self.name}")
+        text = lms_files.worksheet(self.lab, download, self.lms_group)
+        lms_files.write_download(lms_files.WORKSHEET, text, self.file_date(download.time))
+        self._import(download, f"students {lms_files.WORKSHEET} --lab {self.name}")
+        if self._is_current(download):
+            self.lab.column.learn(download.cells, self.term.now)
+        elif text not in self.worksheets:
+            self.lab.column.learn_old(download.cells, download.time)
+        self.worksheets.add(text)
         for student, uploads in download.uploads.items():
             self.lab.submissions[student].reported |= set(uploads)
+            if self.lab.submissions[student].repeats_work() and lms_files.WORKSHEET not in download.used:
+                self.forget_finals(student)  # A second worksheet can tie the later copy's time to the work.
         self._use(download, lms_files.WORKSHEET)
 
     def times(self):
@@ -81,16 +104,49 @@ class SubmissionSteps(World):
                 self._write_time(student, Path(path.replace("STUDENT", student)))
 
     def grade(self, *options):
-        self.ds101(f"grade {self.name} --yes {' '.join(options)}")
+        if "--all-late" in self.ds101(f"grade {self.name} --yes {' '.join(options)}"):
+            if not self.lab.may_look_all_late():
+                raise Violation("needless question", "", "the class is not all late")
+            self.ds101(f"grade {self.name} --yes --all-late")
         for student, submission in self.lab.submissions.items():
             if submission.collected and (work := self.shown_work(student)):
                 submission.show(work, self.lab.policy.tests)
 
-    def _download(self, day):
+    def write_archive(self, download):
+        lms_files.write_archive(self.term.lms, self.lab, download, self.lms_group, self.file_date(download.time))
+
+    def _import(self, download, command):
+        """Run a command on a download. If it asks whether the file counts, say so only of a current one."""
+        if not self._is_current(download):
+            return self.ds101(command)
+        return self.insist(command, may_ask=self.term.lms == "moodle" and self._looks_old(download))
+
+    def _is_current(self, download):
+        return download.is_like(self._new_download(*self.term.now))
+
+    def _looks_old(self, download):
+        """Return whether some work or cell has returned to an earlier state, or an old file has been imported."""
+        if any(submission.repeats_work() for submission in self.lab.submissions.values()):
+            return True
+        used = [earlier for earlier in self.downloads if earlier.used]
+        return bool(download.cells) or used != sorted(used, key=lambda earlier: earlier.time)
+
+    def _confirm_matches(self, download, output):
+        """Accept the matches that the command proposes. It may ask once, and only if the archive has no exact key."""
+        if "--yes" in output:
+            if self.term.lms not in ("moodle", "brightspace") or download.uploads.keys() <= self.matched:
+                raise Violation("needless question", "", output)
+            self.ds101(f"collect {self.name} --yes")
+        self.matched |= download.uploads.keys()
+
+    def _download(self, day, file):
         """Return a download of the current files, or of those at the end of a day. Prefer one that has been saved."""
-        now = self.term.day, self.term.minute
+        now = self.term.now
         new = self._new_download(*(min(now, (int(day), MINUTES_PER_DAY - 1)) if day else now))
-        saved = [old for old in self.downloads if old.uploads == new.uploads and old.time <= new.time]
+        if self.is_copying:
+            used = [old for old in self.downloads if file in old.used and old.time <= new.time]
+            return max(used, key=lambda download: download.time, default=None)
+        saved = [old for old in self.downloads if old.is_like(new) and old.time <= new.time]
         if not saved:
             self.downloads.append(new)
         return max(saved, key=lambda download: download.time, default=new)
@@ -100,7 +156,8 @@ class SubmissionSteps(World):
         for student, submission in self.lab.submissions.items():
             if own := [upload for upload in submission.uploads if (upload.day, upload.minute) <= (day, minute)]:
                 uploads[student] = lms_files.downloadable(self.term.lms, own)
-        return Download(lms_files.moment(day, minute), uploads, set())
+        cells = self.lab.column.cells_at((day, minute)) if self.term.lms == "moodle" else {}
+        return Download((day, minute), uploads, cells, set())
 
     def _use(self, download, file):
         """Record the times in a download. Moodle's are certain only once both of its files have been read."""

@@ -8,7 +8,8 @@ Times are not in doubt here: the model knows the true ones, so a grader that gue
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from grade_histories.model import Policy, Submission, Work
+from grade_histories.cells import Column
+from grade_histories.model import Policy, Submission, Upload, Work
 
 
 class Outcome(NamedTuple):
@@ -25,9 +26,17 @@ class Lab:
     policy: Policy = field(default_factory=Policy)
     members: tuple[str, ...] = ()  # the members of the only group, of whom the first one uploads
     has_zeros: bool = False  # whether `zero-missing` has run
+    column: Column = field(default_factory=Column)
+    unmarked: set[Upload] = field(default_factory=set)  # the uploads that Canvas does not mark, however late they are
 
     def group_of(self, student):
         return self.members if student in self.members else (student,)
+
+    def may_look_all_late(self):
+        """Return whether several uploads without an extension have been collected, and all of them may be late."""
+        own = {self.submission_of(student) for student in self.submissions if student not in self.policy.extensions}
+        first_days = [min(submission.collected).day for submission in own if submission.collected]
+        return len(first_days) > 1 and min(first_days) > self.policy.due
 
     def submission_of(self, student):
         return self.submissions[self.group_of(student)[0]]
@@ -41,6 +50,15 @@ class Term:
     labs: list[Lab] = field(default_factory=list)
     day: int = 9
     minute: int = 0
+    gradebooks: list = field(default_factory=list)  # the downloads that have been imported
+
+    @property
+    def now(self):
+        return self.day, self.minute
+
+    @property
+    def gradebook_system(self):
+        return "canvas" if self.lms == "exchange" else self.lms
 
     def ordered_labs(self):
         return sorted(self.labs, key=lambda lab: (lab.policy.due, lab.name))
@@ -57,6 +75,16 @@ class Term:
 
     def possible_balances(self, lab, student):
         return {balances[student] for scenario in self._balances_before(lab, student) for balances in scenario}
+
+    def students_with_time(self, lab):
+        """Return the students who can certainly still submit without a penalty."""
+        students = [student for student in lab.submissions if not lab.policy.is_excused(student)]
+        balances = {student: min(self.possible_balances(lab, student)) for student in students}
+        return [student for student in students if self.day <= lab.policy.last_day(student, balances[student])]
+
+    def is_over(self, lab):
+        """Return whether nobody could still have time, however few late days the other labs have used."""
+        return all(self.day > lab.policy.last_day(student, self.late_days) for student in lab.submissions)
 
     def facts(self, lab, student):
         """Return a value that changes whenever something happens in one lab that may change a student's grade."""
@@ -105,7 +133,9 @@ class Term:
             yield None, balances
             return
         if self.rule == "latest":
-            versions = submission.latest()
+            # The manual does not say whose penalty decides for a group.
+            group = lab.group_of(student)
+            versions = {version for member in group for version in submission.latest(member, policy, balances[member])}
         else:
             # Without late days, the manual does not say whose deadline decides for a group.
             group = lab.group_of(student)
@@ -126,5 +156,5 @@ class Term:
 
     def _is_missing(self, lab, student, balances):
         policy = lab.policy
-        last_days = [policy.due_day(name) + policy.usable_days(name, balances[name]) for name in lab.group_of(student)]
+        last_days = [policy.last_day(name, balances[name]) for name in lab.group_of(student)]
         return not policy.is_excused(student) and self.day > max(last_days)

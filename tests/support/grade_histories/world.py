@@ -6,7 +6,7 @@ from itertools import count
 from operator import call
 from typing import NamedTuple
 
-from grade_histories import driver, lms_files, properties
+from grade_histories import driver, properties
 from grade_histories.lms_files import STUDENTS
 from grade_histories.model import Submission
 from grade_histories.properties import ROUNDING, Violation
@@ -39,6 +39,7 @@ class World:
         self.announcements = {}  # by student
         self.published = {}  # each student's final grade at the last export for an LMS
         self.run_command = call  # Some steps repeat or interrupt the command instead.
+        self.is_copying = False
         term.labs.append(self.lab)
         driver.write_lab(name)
         driver.write_deadlines(term.labs)
@@ -74,12 +75,6 @@ class World:
     def status(self, student, status=""):
         self.lab.policy.statuses[student] = status
         driver.write_deadlines(self.term.labs)
-
-    def ex(self, *students):
-        """Import a Canvas gradebook in which exactly these students are excused from the lab."""
-        self.lab.policy.excused_in_canvas = frozenset(students)
-        lms_files.write_canvas_gradebook(self.term.labs)
-        self.ds101(f"students {lms_files.GRADEBOOK}")
 
     def tests(self, version):
         if self.lab.policy.tests != int(version):
@@ -149,7 +144,7 @@ class World:
 
     def announce(self, finals):
         for student, final in finals.items():
-            if final is not None:
+            if final is not None and student in STUDENTS:
                 balance = min(self.term.possible_balances(self.lab, student))
                 self.announcements[student] = Announcement(final, self.term.facts(self.lab, student), balance)
 
@@ -187,6 +182,22 @@ class World:
         output = self.run_command(partial(driver.ds101, command))
         self.log(f"$ ds101 {command}\n{output}")
         return output
+
+    def insist(self, command, *, may_ask):
+        """Import a current download. If the command takes it for an old one, answer that it counts."""
+        output = self.ds101(command)
+        if "--force" not in output:
+            return output
+        if not may_ask:
+            raise Violation("needless question", "", output)
+        return self.ds101(f"{command} --force")
+
+    def file_date(self, downloaded):
+        return self.term.now if self.is_copying else downloaded
+
+    def submitted(self, grades):
+        """Leave out the zeros for missing work."""
+        return {student: grade for student, grade in grades.items() if self.submission_of(student).collected}
 
     def submission_of(self, student):
         return self.lab.submission_of(student)
