@@ -125,7 +125,7 @@ class Upload(PerSubmitter, eq=False):
 
 
 class Submitter(PerSubmitter, eq=False):
-    """Who submitted an upload, once a key or the instructor has confirmed it. Releases up to 2.1 wrote no rows."""
+    """An upload's submitter, as confirmed by a key or the instructor. Releases up to 2.1 wrote no rows."""
 
     __tablename__ = "ds101_submitters"
     student: Mapped[str] = mapped_column(Text, default="")

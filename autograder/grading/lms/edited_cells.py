@@ -85,7 +85,7 @@ def _students(directory: Directory, grades: Grades, names: Collection[str]) -> s
 def _edited(history: CellHistory, grades: Mapping[str, LabGrade], excusal: str) -> dict[str, str]:
     """Return the cells that these grades would change, and whose values are not from ds101."""
     cells = {student: cell for student in sorted(grades) if (cell := history.newest(student, SHOWN))}
-    # Only Moodle can round a whole column to integers. Elsewhere, a 9 in place of 8.6 is somebody's decision.
+    # Only Moodle can round a whole column to integers. Elsewhere, a 9 in place of 8.6 is a grader's decision.
     min_places = 0 if history.system == MOODLE and not re.search(r"[.,]", "".join(cells.values())) else 1
     edited = {}
     for student, cell in cells.items():

@@ -44,7 +44,7 @@ class NameMatcher:
         self.labs_with_copies = {lab for (lab, _, _), count in copies.items() if count > 1}
         self.keys = {upload: (upload.system, personal_id(upload) or self._name(upload)) for upload in uploads}
         occurrences = Counter((upload.lab, key) for upload, key in self.keys.items())
-        self.known: dict[tuple[str, str], set[str]] = defaultdict(set)  # Who has submitted under each ID or name.
+        self.known: dict[tuple[str, str], set[str]] = defaultdict(set)  # The submitters, by ID or name.
         self.identified = set[tuple[str, str]]()  # The students whose ID in an LMS has been confirmed.
         for upload, key in self.keys.items():
             if upload.is_anonymous or (upload.system == FOLDER and is_generic(upload.name, labs)):

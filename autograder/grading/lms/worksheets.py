@@ -42,7 +42,7 @@ def assign_worksheets(directory: Directory) -> None:
 
 
 def other_assignment(directory: Directory, lab: str, people: Sequence[Person]) -> str:
-    """Return why a worksheet is not for this lab, or "". Moodle numbers the participants of each assignment anew."""
+    """Return why a worksheet is not for this lab, or "". Moodle numbers the participants of each assignment afresh."""
     participants = directory.participants()
     names: dict[str, dict[str, str]] = defaultdict(dict)  # by lab and number
     numbered: list[Upload | Participant] = [upload for upload in directory.uploads if upload.system == MOODLE]

@@ -91,7 +91,7 @@ def test_an_upgrade_does_not_hold_a_late_class(course):
     assert penalties(course) == {"ida": "0.4", "ben": "0.8"}
 
 
-def test_work_that_was_missing_after_the_deadline_is_held_without_a_mark(course):
+def test_work_that_was_missing_after_the_deadline_is_held_although_canvas_shows_it_on_time(course):
     download(course, 13, ida=(500, 4), cy=(501, 2))
     download(course, 15, ida=(500, 4), ben=(502, 4), cy=(503, 4))
     assert held_for(course, UNMARKED) == {"ben", "cy"}
