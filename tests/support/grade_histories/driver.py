@@ -149,15 +149,17 @@ def write_tests(lab, version):
     _write(f"solutions/{lab}/{lab}.ipynb", assignment.source_notebook(version))
 
 
-def write_deadlines(labs, year=lms_files.YEAR):
+def write_deadlines(term, year=lms_files.YEAR):
     rows = ["lab,student,due,timezone,percent_per_day,max_percent,max_late_days,status"]
-    for lab in labs:
+    for lab in term.labs:
         policy = lab.policy
         penalty = f"{policy.percent_per_day},{policy.max_percent}"
         rows.append(f"{lab.name},,{year}-10-{policy.due} 23:59,UTC,{penalty},{policy.caps.get('', '')},")
         for student in lms_files.STUDENTS:
             due = f"{lms_files.YEAR}-10-{policy.extensions[student]} 23:59" if student in policy.extensions else ""
-            cap, status = policy.caps.get(student, ""), policy.statuses.get(student, "")
+            # A student's limit above the course's days is refused. A lower one has the same effect.
+            cap = min(policy.caps[student], term.late_days) if student in policy.caps else ""
+            status = policy.statuses.get(student, "")
             if (due, cap, status) != ("", "", ""):
                 rows.append(f"{lab.name},{student},{due},,,,{cap},{status}")
     _write("deadlines.csv", "\n".join(rows))

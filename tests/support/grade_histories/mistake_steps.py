@@ -59,9 +59,9 @@ class MistakeSteps(World):
         exceptions = [name for student in uploaders for name in self.lab.group_of(student) if policy.is_exception(name)]
         if len(uploaders) < 2 or exceptions:
             return
-        driver.write_deadlines(self.term.labs, year=lms_files.YEAR - 1)
+        driver.write_deadlines(self.term, year=lms_files.YEAR - 1)
         grades, _ = self.read_export()
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
         for student, grade in grades.items():
             if grade.final is not None and grade.final < grade.raw:
                 raise Violation("late class", student, f"everyone is a year late, but {grade.final:g} is final")

@@ -42,7 +42,7 @@ class World:
         self.is_copying = False
         term.labs.append(self.lab)
         driver.write_lab(name)
-        driver.write_deadlines(term.labs)
+        driver.write_deadlines(term)
 
     def course(self, lms, rule):
         self.term.lms = lms
@@ -55,26 +55,27 @@ class World:
     def late_days(self, days):
         self.term.late_days = int(days)
         driver.write_settings(self.term.rule, self.term.late_days)
+        driver.write_deadlines(self.term)
 
     def due(self, day):
         self.lab.policy.due = int(day)
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
 
     def penalty(self, percent_per_day, max_percent):
         self.lab.policy.percent_per_day, self.lab.policy.max_percent = int(percent_per_day), int(max_percent)
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
 
     def extend(self, students, day):
         self.lab.policy.extensions |= dict.fromkeys(students.split("+"), int(day))
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
 
     def cap(self, days, student=""):
         self.lab.policy.caps[student] = int(days)
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
 
     def status(self, student, status=""):
         self.lab.policy.statuses[student] = status
-        driver.write_deadlines(self.term.labs)
+        driver.write_deadlines(self.term)
 
     def tests(self, version):
         if self.lab.policy.tests != int(version):
