@@ -5,7 +5,7 @@ import os
 import re
 import shutil
 import tarfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import UTC, datetime
 from functools import partial
@@ -26,6 +26,7 @@ from autograder.grading.submissions.submission_files import ZIP_ERRORS
 
 MAX_FILES = 100_000
 MAX_BYTES = 4 << 30
+TABLE_SUFFIXES = (".csv", ".tsv", ".txt", ".xls", ".xlsx", ".ods")  # The content cannot decide: .xlsx is a zip file.
 
 
 class Download(NamedTuple):
@@ -72,7 +73,17 @@ def open_archive(path: Path, is_student: Callable[[str], bool], outcome: Outcome
 def download_of(path: Path) -> Download:
     """Date a file by its last change, and an extracted archive by that of any of its folders."""
     seconds = max(each.stat().st_mtime for each in [path, *(folder for folder, _, _ in path.walk())])
-    return Download(min(datetime.fromtimestamp(seconds, UTC).replace(tzinfo=None), now()), now())
+    read = now()
+    return Download(min(datetime.fromtimestamp(seconds, UTC).replace(tzinfo=None), read), read)
+
+
+def sort_files(paths: Sequence[Path]) -> tuple[Path | None, list[Path]]:
+    """Return the archive among some files, if there is one, and the class lists."""
+    lists = [path for path in paths if path.suffix.casefold() in TABLE_SUFFIXES and not path.is_dir()]
+    archives = [path for path in paths if path not in lists]
+    if len(archives) > 1:
+        raise CourseError(f"Neither {archives[0]} nor {archives[1]} is a CSV file. Collect one archive at a time.")
+    return next(iter(archives), None), lists
 
 
 def archive_title(path: Path) -> str:

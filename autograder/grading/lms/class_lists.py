@@ -129,6 +129,11 @@ class ClassList:
         """The LMS whose gradebook this is, or "" if the file has no column of an assignment."""
         return self.grade_columns[0].system if self.grade_columns else ""
 
+    @property
+    def is_worksheet(self) -> bool:
+        """True if this is a Moodle grading worksheet."""
+        return any(person.participant for person in self.people)
+
 
 def read_class_list(path: Path) -> ClassList:
     """Read a class list in any of the supported formats.

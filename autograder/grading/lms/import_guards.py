@@ -30,7 +30,7 @@ MAX_EXAMPLES = 5
 
 
 class ImportedList(Record, eq=False):
-    """A file that `ds101 students` has imported."""
+    """A class list that has been imported."""
 
     __tablename__ = "ds101_imported_lists"
     id: Mapped[int] = mapped_column(primary_key=True, init=False)
@@ -54,10 +54,12 @@ def record_import(directory: Directory, class_list: ClassList) -> None:
     directory.session.add(ImportedList(class_list.digest, class_list.system, sorted(_keys(class_list.grade_columns))))
 
 
-def is_outdated(directory: Directory, class_list: ClassList) -> bool:
-    """Return whether a file was imported before, and another one since."""
-    digests = directory.session.scalars(select(ImportedList.digest).order_by(ImportedList.id)).all()
-    return class_list.digest in digests and class_list.digest != digests[-1]
+def is_outdated(directory: Directory, class_list: ClassList, together: Collection[ClassList]) -> bool:
+    """Return whether a file was imported before, and another since, apart from its own gradebook or worksheet."""
+    digests = directory.session.scalars(select(ImportedList.digest).order_by(ImportedList.id.desc())).all()
+    since = digests[: digests.index(class_list.digest)] if class_list.digest in digests else []
+    partners = {other.digest for other in together if other.is_worksheet != class_list.is_worksheet}
+    return not set(since) <= partners
 
 
 def imported_facts(directory: Directory) -> dict[str, object]:

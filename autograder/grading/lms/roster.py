@@ -2,7 +2,7 @@
 
 import shlex
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -22,7 +22,7 @@ from autograder.grading.gradebook.identity import (
 )
 from autograder.grading.lms import import_guards
 from autograder.grading.lms.archive_files import Download, download_of
-from autograder.grading.lms.cell_history import NUMBERED, CellEvent, CellHistory
+from autograder.grading.lms.cell_history import NUMBERED, SHOWN, CellEvent, CellHistory
 from autograder.grading.lms.class_lists import COLUMN_ID, ClassList, GradeColumn, Person, read_class_list
 from autograder.grading.lms.edited_cells import adopt_earlier_grades
 from autograder.grading.lms.list_changes import record_excusals, record_members
@@ -54,73 +54,97 @@ def import_students(
         CourseError: The file is invalid, has no students or contradicts the gradebook. Nothing is changed in that case.
         RepeatedImportError: The file was imported before, and would undo a newer one. Nothing is changed either.
     """
-    class_list = read_class_list(path)
-    people = class_list.people
-    forced = shlex.join(["ds101", "students", str(path), *(["--lab", short_name(lab)] if lab else []), "--force"])
-    is_worksheet = any(person.participant for person in people)
-    is_classroom_roster = any(person.identifier for person in people)
-    if is_worksheet and not lab:  # Moodle puts the assignment's title into the name of the file.
+    command = ["ds101", "students", str(path), *(["--lab", short_name(lab)] if lab else [])]
+    class_list, outcome = read_class_list(path), Outcome()
+    if class_list.is_worksheet and not lab:  # Moodle puts the assignment's title into the name of the file.
         named = [name for name in course.labs() if mentions_lab(path.name, name)]
         lab = named[0] if len(named) == 1 else ""
     with lock_course(course), open_directory(course) as directory, folder_errors():
-        people = _resolve_identifiers(directory, path.name, people, class_list.warnings)
-        if not people:
-            reasons = class_list.warnings or ["It has no rows below the header, apart from any that start with #."]
-            raise CourseError("\n".join([f"No student was imported from {path.name}.", *reasons]))
-        earlier_ids = [student.id for student in directory.listed()]
-        is_outdated = not force and import_guards.is_outdated(directory, class_list)
-        facts = import_guards.imported_facts(directory) if is_outdated else {}
-        enrollment = _Enrollment(directory, path.name, people)
-        student_ids = enrollment.enroll_all()
-        present = set(filter(None, student_ids.values()))
-        is_new_class = 2 * (len(present) - enrollment.added) < min(len(present), len(earlier_ids))
-        doubt = import_guards.foreign_origin(directory, class_list, lab, is_new_class=is_new_class)
-        if doubt and not force:
-            raise CourseError(
-                f"{path.name} seems to be from another course or assignment, so nothing was imported. {doubt} "
-                f"If this is the right file, run `{forced}`."
-            )
-        # Without column IDs, only --force can say that the new students replace the class instead of joining it.
-        starts_over = force and bool(doubt or (is_new_class and class_list.system in (MOODLE, BRIGHTSPACE)))
-        if doubt and is_worksheet:
-            directory.session.execute(delete(Participant).filter_by(lab=lab))
-            starts_over = is_new_class
-        elif starts_over:
-            import_guards.forget_course(directory, class_list.system, present)
-        outcome = Outcome([f"{len(people)} {plural(len(people), 'student')}, {enrollment.added} new."])
-        outcome += [*class_list.warnings, *enrollment.warnings]
-        # Students may not have joined GitHub Classroom yet, and a row without an ID may be anyone's.
-        if not is_classroom_roster and all(student_ids.values()):
-            outcome += record_members(directory, path.name, student_ids, earlier_ids, replaces_all=starts_over)
-        if is_worksheet:
-            sheet = _save_worksheet(directory, lab, student_ids, download_of(path))
-            lab = "" if sheet.startswith(UNKNOWN_LAB) else sheet
-            _save_cells(CellHistory(directory, sheet, MOODLE), class_list.worksheet_grades, student_ids)
-            outcome += [
-                f"{student_id or person.participant}: Moodle has an extension until {person.extension:%Y-%m-%d %H:%M}."
-                for person, student_id in student_ids.items()
-                if person.extension
-            ]
-            _update_maximum(directory, lab, people)
-            if not lab:
-                outcome.append(
-                    f"The times and extensions in {path.name} are not used yet, because its lab is unknown. "
-                    "Collect that lab's submissions, or run this command again with --lab."
-                )
-        if class_list.has_groups:
-            _save_groups(directory, lab, student_ids)
-        _save_grade_columns(directory, class_list, student_ids, outcome)
-        _save_accounts(directory, student_ids, outcome)
-        if facts and (changes := import_guards.changes_since(directory, facts)):
-            reason = f"{path.name} was imported before, so it may be outdated. It would change {changes}."
-            raise import_guards.RepeatedImportError(reason, forced)
-        import_guards.record_import(directory, class_list)
+        import_list(directory, path, {path: class_list}, lab, outcome, command, force=force)
         reconcile(directory, outcome)
         conclude(directory, outcome, ask)
-    if system := MOODLE if is_worksheet else class_list.system:
+    adopt_grades(course, [class_list])
+    return outcome
+
+
+def import_list(
+    directory: Directory,
+    path: Path,
+    lists: Mapping[Path, ClassList],
+    lab: str,
+    outcome: Outcome,
+    command: Sequence[str],
+    *,
+    force: bool,
+    reimport: bool = False,
+) -> Download:
+    """Import one of a command's class lists, and return its dates. The caller commits if no file is refused."""
+    class_list, download, forced = lists[path], download_of(path), shlex.join([*command, "--force"])
+    people = _resolve_identifiers(directory, path.name, class_list.people, class_list.warnings)
+    if not people:
+        reasons = class_list.warnings or ["It has no rows below the header, apart from any that start with #."]
+        raise CourseError("\n".join([f"No student was imported from {path.name}.", *reasons]))
+    earlier_ids = [student.id for student in directory.listed()]
+    is_outdated = not (force or reimport) and import_guards.is_outdated(directory, class_list, lists.values())
+    facts = import_guards.imported_facts(directory) if is_outdated else {}
+    enrollment = _Enrollment(directory, path.name, people)
+    student_ids = enrollment.enroll_all()
+    present = set(filter(None, student_ids.values()))
+    is_new_class = 2 * (len(present) - enrollment.added) < min(len(present), len(earlier_ids))
+    doubt = import_guards.foreign_origin(directory, class_list, lab, is_new_class=is_new_class)
+    if doubt and not force:
+        raise CourseError(
+            f"{path.name} seems to be from another course or assignment, so nothing was imported. {doubt} "
+            f"If this is the right file, run `{forced}`."
+        )
+    # Without column IDs, only --force can say that the new students replace the class instead of joining it.
+    starts_over = force and bool(doubt or (is_new_class and class_list.system in (MOODLE, BRIGHTSPACE)))
+    if doubt and class_list.is_worksheet:
+        directory.session.execute(delete(Participant).filter_by(lab=lab))
+        starts_over = is_new_class
+    elif starts_over:
+        import_guards.forget_course(directory, class_list.system, present)
+    outcome.append(f"{len(people)} {plural(len(people), 'student')}, {enrollment.added} new.")
+    outcome += [*class_list.warnings, *enrollment.warnings]
+    # Students may not have joined GitHub Classroom yet, and a row without an ID may be anyone's.
+    if not any(person.identifier for person in class_list.people) and all(student_ids.values()):
+        outcome += record_members(directory, path.name, student_ids, earlier_ids, replaces_all=starts_over)
+    if class_list.is_worksheet:
+        sheet = _save_worksheet(directory, lab, student_ids, download)
+        lab = "" if sheet.startswith(UNKNOWN_LAB) else sheet
+        history, cells = CellHistory(directory, sheet, MOODLE), dict(class_list.worksheet_grades)
+        if any(is_lab_title(column.assignment, lab) for other in lists.values() for column in other.grade_columns):
+            # The worksheet does not show a grade that was overridden in the gradebook.
+            for person in (person for person, student in student_ids.items() if history.newest(student, SHOWN)):
+                cells.pop(person.line, None)
+        _save_cells(history, cells, student_ids)
+        outcome += [
+            f"{student_id or person.participant}: Moodle has an extension until {person.extension:%Y-%m-%d %H:%M}."
+            for person, student_id in student_ids.items()
+            if person.extension
+        ]
+        _update_maximum(directory, lab, people)
+        if not lab:
+            outcome.append(
+                f"The times and extensions in {path.name} are not used yet, because its lab is unknown. "
+                "Collect that lab's submissions, or run this command again with --lab."
+            )
+    if class_list.has_groups:
+        _save_groups(directory, lab, student_ids)
+    _save_grade_columns(directory, class_list, student_ids, outcome)
+    _save_accounts(directory, student_ids, outcome)
+    if facts and (changes := import_guards.changes_since(directory, facts)):
+        reason = f"{path.name} was imported before, so it may be outdated. It would change {changes}."
+        raise import_guards.RepeatedImportError(reason, forced)
+    import_guards.record_import(directory, class_list)
+    return download
+
+
+def adopt_grades(course: Course, lists: Iterable[ClassList]) -> None:
+    """Count an earlier release's grades as sent to the LMS that these imported files are from."""
+    for system in {MOODLE if class_list.is_worksheet else class_list.system for class_list in lists} - {""}:
         with suppress(CourseError):  # An invalid deadlines.csv has been reported already.
             adopt_earlier_grades(course, system)
-    return outcome
 
 
 class _Enrollment:

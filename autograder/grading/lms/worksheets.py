@@ -1,7 +1,7 @@
 """Work out which lab each Moodle grading worksheet is for."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from sqlalchemy import select, update
@@ -59,7 +59,10 @@ def other_assignment(directory: Directory, lab: str, people: Sequence[Person]) -
         agreements = [time == row.submitted for time, row in rows if time and row and row.submitted]
         if any(agreements) or not agreements:
             return f"Its participant numbers are those of {other}, not {lab}."
-    shared = set(sheet.values()) & set(own.values())
-    if sheet.keys().isdisjoint(own) and 2 * len(shared - {""}) > min(len(sheet), len(own)):
-        return f"Its students have other participant numbers in {lab}."
-    return ""
+    return f"Its students have other participant numbers in {lab}." if has_other_numbers(people, own) else ""
+
+
+def has_other_numbers(people: Sequence[Person], names: Mapping[str, str]) -> bool:
+    """Return whether a worksheet has mostly the people in `names`, which are by number, but none of the numbers."""
+    shared = {name_key(person.name) for person in people} & set(map(name_key, names.values())) - {""}
+    return all(person.participant not in names for person in people) and 2 * len(shared) > min(len(people), len(names))

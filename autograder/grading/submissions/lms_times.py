@@ -2,17 +2,18 @@
 
 from bisect import insort_left
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime, tzinfo
 from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import String, select
+from sqlalchemy.orm import Mapped, mapped_column
 
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.extensions import matched_deadlines
-from autograder.grading.gradebook.identity import Directory, Observation, Participant, Upload
+from autograder.grading.gradebook.identity import Directory, Observation, Participant, Record, Upload
 from autograder.grading.gradebook.late_penalty import parse_timestamp
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.parsing.archive_names import MOODLE
@@ -24,6 +25,15 @@ from autograder.grading.submissions.time_record import TimeRecord, read_record, 
 
 INHERITED = "inherited"  # The name of the work whose time a release up to 2.0 recorded.
 LONG_AGO = datetime(2000, 1, 1)  # The `read` of an observation that restates such a time.
+
+
+class JointDownload(Record, eq=False):
+    """An archive and a worksheet that were collected together, each named by the `saved` of its observations."""
+
+    __tablename__ = "ds101_joint_downloads"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    archive: Mapped[datetime] = mapped_column(primary_key=True)
+    worksheet: Mapped[datetime] = mapped_column(primary_key=True)
 
 
 class Change(NamedTuple):
@@ -57,8 +67,12 @@ def apply_submission_times(directory: Directory) -> None:
 def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Iterator[Change]:
     """Yield each of a lab's versions whose time is out of date, such as after a change of the deadline's zone."""
     course, observed = directory.course, defaultdict(list)
-    for row in directory.session.scalars(select(Observation).filter_by(lab=lab).order_by(Observation.saved)):
+    query = select(Observation).filter_by(lab=lab).order_by(Observation.saved, Observation.read)
+    for row in directory.session.scalars(query):
         observed[row.system, row.number, bool(row.work)].append(row)
+    partners = defaultdict[datetime, set[datetime]](set)
+    for joint in directory.session.scalars(select(JointDownload).filter_by(lab=lab)):
+        partners[joint.archive].add(joint.worksheet)
     participants = {number: row for (sheet, number), row in directory.participants().items() if sheet == lab}
     by_student = {row.student: row for row in participants.values()}
     for upload in (upload for upload in directory.uploads if upload.lab == lab):
@@ -74,7 +88,7 @@ def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Ite
         if upload.timestamp and all(row.read != LONG_AGO for row in archives):
             for row in _inherit(directory, upload, participant, zone):
                 insort_left(archives if row.work else sheets, directory.session.merge(row), key=attrgetter("saved"))
-        timings = _timings(archives, sheets, zone)
+        timings = _timings(archives, sheets, partners, zone)
         for owner in upload.owners:
             history = read_history(course, owner, lab)
             for name in history.versions:
@@ -120,11 +134,16 @@ def _inherit(
         yield Observation(upload.lab, MOODLE, participant.number, "", time, submitted, LONG_AGO)
 
 
-def _timings(archives: list[Observation], sheets: list[Observation], zone: tzinfo) -> dict[str, Timing]:
+def _timings(
+    archives: list[Observation], sheets: list[Observation], partners: Mapping[datetime, set[datetime]], zone: tzinfo
+) -> dict[str, Timing]:
     # The time of a draft is that of its last edit. The student may submit the same files much later.
     times = [(_in_utc(row.time, zone).time, row) for row in sheets if not row.is_draft]
     return pair(
-        [Archive(row.work, row.saved, row.read, _in_utc(row.time, zone)) for row in archives],
+        [
+            Archive(row.work, row.saved, row.read, _in_utc(row.time, zone), partners.get(row.saved, ()))
+            for row in archives
+        ],
         [Sheet(time, row.saved, row.read) for time, row in times if time],
     )
 

@@ -1,10 +1,11 @@
 """Decide which of the times that an LMS has stated belongs to which of a submitter's files.
 
-Moodle's archives have no times, and its worksheet has only that of the latest upload. A student may upload again
-between two downloads, so a worksheet after an archive only limits the time, and one before it says nothing.
+Moodle's archives have no times, and its worksheet has only that of the latest upload. That time belongs to the
+archive that was collected together with it, unless something shows that the student uploaded between the two downloads.
+Of files that were imported separately, a worksheet after an archive only limits the time, and one before says nothing.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -28,6 +29,7 @@ class Archive(NamedTuple):
     saved: datetime
     read: datetime
     stated: Timing = Timing()
+    partners: Collection[datetime] = ()  # The `saved` of each worksheet that one command received with it.
 
 
 class Sheet(NamedTuple):
@@ -42,33 +44,54 @@ def pair(archives: Sequence[Archive], sheets: Sequence[Sheet]) -> dict[str, Timi
     """Return the timing of each work, which is that of its earliest copy. Both lists are in the order of download."""
     copies: list[tuple[str, Timing]] = []
     for archive in archives:
-        others = [timing for work, timing in copies if work != archive.work]
+        others = [(work, timing) for work, timing in copies if work != archive.work]
         copies.append((archive.work, archive.stated if archive.stated.time else _infer(archive, sheets, others)))
     timings = {}
     for first in reversed(archives):
-        own = [timing for work, timing in copies if work == first.work]
-        earliest = min(own, key=lambda timing: (timing.latest or datetime.max, timing.time is None))
+        earliest = _earliest(copies, first.work)
         explained = {timing.time for work, timing in copies if work != first.work}
         explained |= {sheet.time for sheet in sheets if sheet.saved < first.saved}
         timings[first.work] = _with_doubts(earliest, [sheet.time for sheet in sheets if sheet.time not in explained])
+    for last in archives[-1:]:
+        if missed := [sheet.time for sheet in sheets if sheet.saved in last.partners and _is_too_new(sheet, last)]:
+            timings[last.work] = Timing(None, max(missed))  # The upload that counts has not been collected.
     return timings
 
 
-def _infer(archive: Archive, sheets: Sequence[Sheet], others: list[Timing]) -> Timing:
+def _earliest(copies: list[tuple[str, Timing]], work: str) -> Timing:
+    own = [timing for name, timing in copies if name == work]
+    return min(own, key=lambda timing: (timing.latest or datetime.max, timing.time is None))
+
+
+def _infer(archive: Archive, sheets: Sequence[Sheet], others: list[tuple[str, Timing]]) -> Timing:
     """Return what the worksheets say about the upload in one archive, given the timings of earlier, different work."""
     floor = max((sheet.time for sheet in sheets if sheet.saved < archive.saved), default=datetime.min)
     current = [sheet for sheet in sheets if sheet.time >= floor]
+    taken = {_earliest(others, work).time for work, _ in others}
+    for sheet in current:
+        if sheet.saved in archive.partners and sheet.time not in taken and not _is_split(archive, sheet, sheets):
+            return Timing(sheet.time, sheet.time)
     partners = [sheet for sheet in current if _is_one_download(archive, sheet, sheets)]
     sheet = next(iter(partners or [sheet for sheet in current if sheet.saved >= archive.saved]), None)
-    if sheet is None or any(other.time == sheet.time for other in others):
+    if sheet is None or any(other.time == sheet.time for _, other in others):
         return Timing()
     if partners:
         return Timing(sheet.time, sheet.time)
     is_repeated = sheet.time == floor
-    if is_repeated and any(other.latest == sheet.time for other in others):
+    if is_repeated and any(other.latest == sheet.time for _, other in others):
         return Timing()  # This may be a copy of the worksheet that came with the previous work.
     # Finding the same work in the next archive proves nothing, because the worksheet may have seen other work.
     return Timing(sheet.time if is_repeated else None, sheet.time)
+
+
+def _is_split(archive: Archive, sheet: Sheet, sheets: Sequence[Sheet]) -> bool:
+    """Return whether an upload is known to have come between the downloads of two files, in either order."""
+    later = (each.time for each in sheets if each.time > sheet.time)
+    return _is_too_new(sheet, archive) or any(sheet.saved - MINUTE < time <= archive.saved for time in later)
+
+
+def _is_too_new(sheet: Sheet, archive: Archive) -> bool:
+    return archive.saved - MINUTE < sheet.time <= sheet.saved
 
 
 def _is_one_download(archive: Archive, sheet: Sheet, sheets: Sequence[Sheet]) -> bool:
