@@ -3,6 +3,8 @@
 - database.py             nbgrader's gradebook, and the tables that ds101 adds to it
 - cell_archive.py         keeps the manual grades of removed cells
 - deadlines.py            due dates and extensions
+- sections.py             finds the students to whom a section's deadline applies
+- dates_page.py           the page of due dates in the student bundle
 - deadline_history.py     notices a lost deadlines.csv, and confirms ambiguous dates
 - submission_times.py     reads submission times in the zone of the deadline
 - extensions.py           matches extensions to students

@@ -1,15 +1,18 @@
 """Read due dates, extensions and late penalties from `deadlines.csv` in the repository root.
 
 A row without a student is the rule for a lab: after `due` plus `grace_minutes`, each day or part of a day costs
-`percent_per_day` of the grade, up to `max_percent`. A row with a student is an extension, and its empty cells take
-their values from the lab's rule. It may also, or only, have a `status`. Every column is either honored or rejected,
-because a column that was silently ignored would change grades.
+`percent_per_day` of the grade, up to `max_percent`. A row with a section takes the values of its empty cells from that
+rule, and a row with a student from the section's. A student's row may also, or only, have a `status` or
+`extra_late_days`. Every row and column is either honored or rejected, because ignoring one would change grades.
 """
 
 import re
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from datetime import UTC, datetime, timedelta, timezone, tzinfo
+from datetime import UTC, datetime, timedelta, tzinfo
+from functools import cached_property
 from typing import NamedTuple
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
@@ -17,12 +20,11 @@ from autograder.grading.course import MAX_LATE_DAYS, Course, CourseError
 from autograder.grading.parsing.dates import AmbiguousDate, infer_day_first, parse_datetime
 from autograder.grading.parsing.names import is_lab_title
 from autograder.grading.parsing.spreadsheet import Table, column_key, read_table, reject_misspelled_columns
-from ds101.text import plural
 
 FILE = "deadlines.csv"
 CLASS_FILE = "class-deadlines.csv"  # the copy of the class's rows that git tracks in a course folder
 RULE_COLUMNS = ("due", "time", "grace_minutes", "percent_per_day", "max_percent", "max_late_days")
-COLUMNS = ("lab", "student", *RULE_COLUMNS, "timezone", "status")
+COLUMNS = ("lab", "student", "section", *RULE_COLUMNS, "timezone", "status", "extra_late_days")
 EXCUSED, WITHHELD = "excused", "withheld"
 ALIASES = {
     "assignment": "lab", "student_id": "student", "due_date": "due", "deadline": "due", "due_time": "time",
@@ -32,15 +34,6 @@ NUMBER = re.compile(r"\+?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:E[+-]\d+)?")
 FREE_TEXT = re.compile(r"(?:^|_)(?:note|comment|remark|reason|description)s?(?:_|$)")
 # The time zone database accepts these abbreviations, but most people who write them mean a zone with summer time.
 FIXED_ZONES = {"EST": "America/New_York", "MST": "America/Denver or America/Phoenix"}
-PENALTY_RULES = (
-    "A submission is on time until the end of the grace period or, if there is none, until the deadline. These times\n"
-    "are exact, so 23:59 means 23:59:00. Days are periods of 24 hours that are counted from that moment. The\n"
-    "penalty is a percentage of the points that you earned, including extra credit, and is rounded to 0.01 points."
-)
-FREE_DAYS = (
-    "You have {} for the whole course. Each one cancels the penalty for one day. They are spent\n"
-    "automatically, in the order of the deadlines, and only if they lower your penalty."
-)
 
 
 @dataclass(frozen=True)
@@ -54,6 +47,16 @@ class DeadlineRule:
     extension: timedelta = timedelta()  # relative to the lab's own due date
     local_zone: tzinfo = UTC  # the `timezone` column, or else the zone or offset in the lab's due date
     max_late_days: int = 0  # the most free late days that the lab can use, which is never more than a student has
+
+
+class RuleRow(NamedTuple):
+    """A row that has a due date or another part of a rule."""
+
+    line: int
+    lab: str
+    cells: Mapping[str, str]
+    due: datetime | None
+    problem: str  # why the date is ambiguous
 
 
 class Status(NamedTuple):
@@ -102,6 +105,10 @@ class Deadlines:
     errors: dict[tuple[str, str], str] = field(default_factory=dict)  # for each row that would need a guess
     statuses: dict[tuple[str, str], Status] = field(default_factory=dict)
     accounts: Mapping[str, Account] = field(default_factory=dict)  # `Term.deadlines` fills these in for one lab.
+    sections: dict[tuple[str, str], DeadlineRule] = field(default_factory=dict)  # by lab and section
+    student_rows: dict[tuple[str, str], RuleRow] = field(default_factory=dict)  # to apply within a section
+    extra_days: Mapping[tuple[str, str], int] = field(default_factory=dict)  # by their first lab, or "", and student
+    most_late_days: int = 0  # No student has more, so this is 0 in a course without free late days.
 
     def students_with(self, status: str, lab: str) -> set[str]:
         return {student for (name, student), own in self.statuses.items() if (name, own.name) == (lab, status)}
@@ -122,10 +129,12 @@ class Deadlines:
         for (name, _), problem in self.errors.items():
             if name == lab:
                 raise CourseError(problem)
-        similar = (
-            rule for key, rule in self.rules.items() if key[0] == lab and key[1].casefold() == student.casefold()
-        )
-        return self.rules.get((lab, student)) or next(similar, None) or self.rules.get((lab, ""))
+        own = self.rules.get((lab, student)) or self._caseless_rules.get((lab, student.casefold()))
+        return own or self.rules.get((lab, ""))
+
+    @cached_property
+    def _caseless_rules(self) -> dict[tuple[str, str], DeadlineRule]:
+        return {(lab, student.casefold()): rule for (lab, student), rule in reversed(self.rules.items())}
 
 
 def read_deadlines(course: Course) -> Deadlines:
@@ -157,73 +166,115 @@ def parse_deadlines(course: Course) -> Deadlines:
                 f"{FILE} is missing. Restore it from your backup. In a new clone, run `ds101 init .`, which copies "
                 f"the class's deadlines from {CLASS_FILE}, without the students' extensions and statuses."
             ) from None
-        return Deadlines({}, is_optional=course.is_ordinary)
+        return Deadlines({}, is_optional=course.is_ordinary, most_late_days=course.late_days)
     except OSError as error:
         raise CourseError(f"{FILE} cannot be read ({error.strerror}). Check its permissions.") from error
     _check_columns(table)
-    deadlines, labs = Deadlines({}, is_optional=course.is_ordinary), course.labs()
-    late_days = course.late_days
-    day_first = infer_day_first(row.cells["due"] for row in table.rows)
-    for line, row in sorted(table.rows, key=lambda row: bool(row.cells["student"])):  # Extensions need the lab's rule.
-        try:
-            lab = next((lab for lab in labs if is_lab_title(row["lab"], lab)), None) or course.lab(row["lab"])
-            key = lab, row["student"]
-            if key in deadlines.rules or key in deadlines.statuses:
-                raise CourseError(f"there is already a row for {row['student'] or lab}. Remove one of the two.")
-            if row["status"]:
-                deadlines.statuses[key] = Status(_status(row), line)
-                if not any(row[column] for column in RULE_COLUMNS):
-                    continue  # As a rule, this row would cancel an extension from Moodle or nbgrader.
-            due, problem = _parse_due(row, day_first)
-            lab_rule = deadlines.rules.get((lab, ""))
-            rule = _rule(row, due, lab_rule, late_days)
-        except CourseError as error:
-            raise CourseError(f"{FILE}, line {line}: {error}") from None
-        if problem := problem or _zone_problem(row, due, lab_rule):
-            deadlines.errors[key] = f"{FILE}, line {line}: {problem}"
-        if lab_rule and due:
-            if rule.due < lab_rule.due:
-                warning = f"the extension for {row['student']} ends before the class's deadline, which applies."
-                deadlines.warnings.append(f"{FILE}, line {line}: {warning}")
-            rule = _no_earlier_than(lab_rule, rule)
-        deadlines.rules[key] = rule
+    labs, day_first = course.labs(), infer_day_first(row.cells["due"] for row in table.rows)
+    rows, extra_days, statuses = [], Counter[tuple[str, str]](), {}
+    for line, cells in table.rows:
+        with _at_line(line):
+            _check_row(cells)
+            title = cells["lab"]
+            lab = title and (next((lab for lab in labs if is_lab_title(title, lab)), None) or course.lab(title))
+            key = lab, cells["student"]
+            if days := _whole_number(cells, "extra_late_days", 0):
+                extra_days[key] += days
+            if cells["status"] and statuses.setdefault(key, status := Status(_status(cells), line)) != status:
+                raise CourseError(f"there is already a status for {cells['student']}. Remove one of the two.")
+            # As a rule, a row without such a value would cancel an extension from Moodle or nbgrader.
+            if any(cells[column] for column in RULE_COLUMNS):
+                rows.append(RuleRow(line, lab, cells, *_parse_due(cells, day_first)))
+    most = course.late_days + extra_days.total()
+    deadlines = Deadlines(
+        {}, is_optional=course.is_ordinary, statuses=statuses, extra_days=extra_days, most_late_days=most
+    )
+    for row in sorted(rows, key=lambda row: bool(row.cells["section"])):  # A section inherits from the class.
+        if not row.cells["student"]:
+            _add_rule(deadlines, row, most)
+    _add_missing_class_rules(deadlines)
+    for row in rows:
+        if student := row.cells["student"]:
+            own_days = sum(days for (_, name), days in extra_days.items() if name == student)
+            _add_rule(deadlines, row, course.late_days + own_days)
+    for lab, student in extra_days:
+        if not any(rule.percent for (name, _), rule in deadlines.rules.items() if lab in ("", name)):
+            raise CourseError(f"{FILE} gives {student} extra late days, but {lab or 'the course'} has no late penalty.")
     return deadlines
 
 
-def format_due_dates(deadlines: Deadlines, late_days: int = 0) -> str:
-    """Return a Markdown page of due dates for all students. It does not mention extensions."""
-    rules = {lab: rule for (lab, student), rule in sorted(deadlines.rules.items()) if not student}
-    if not rules:
-        return ""
-    items = "".join(f"- **{lab}**: {_format_rule(rule, late_days)}\n" for lab, rule in rules.items())
-    has_penalty = any(rule.percent and rule.max_percent for rule in rules.values())
-    notes = [PENALTY_RULES] if has_penalty else []
-    if has_penalty and late_days:
-        notes.append(FREE_DAYS.format(f"{late_days} free late {plural(late_days, 'day')}"))
-    return f"# Due dates\n\n{items}" + "".join(f"\n{note}\n" for note in notes)
+def student_rule(deadlines: Deadlines, row: RuleRow, base: DeadlineRule | None) -> DeadlineRule:
+    """Return the rule of a student's row, given that of the student's class or section."""
+    rule = _rule(row, base, deadlines.most_late_days)
+    return _no_earlier_than(base, rule) if base and row.due else rule
 
 
-def _format_rule(rule: DeadlineRule, late_days: int) -> str:
-    due = rule.due.astimezone(rule.local_zone)
-    time = f"{due:%H:%M:%S}" if due.second else f"{due:%H:%M}"
-    # The offset identifies the moment even in the hour that occurs twice when daylight saving time ends.
-    zone = ", ".join(dict.fromkeys([str(rule.local_zone), str(timezone(due.utcoffset() or timedelta()))]))
-    sentences = [f"{due:%A, %B} {due.day}, {due:%Y}, at {time} ({zone})."]
-    has_penalty = rule.percent and rule.max_percent
-    if minutes := rule.grace / timedelta(minutes=1):
-        sentences.append(f"The grace period is {minutes:.12g} {plural(minutes, 'minute')}.")
-    elif has_penalty:
-        sentences.append("There is no grace period.")
-    if has_penalty:
-        sentences.append(
-            f"The late penalty is {rule.percent:.12g}% of the grade per day or partial day after the "
-            f"{'grace period' if minutes else 'deadline'}, up to a maximum of {rule.max_percent:.12g}%."
-        )
-        if rule.max_late_days < late_days:
-            sentences.append(f"You can use at most {rule.max_late_days} of your free late days.")
-    else:
-        sentences.append("The autograder applies no late penalty.")
-    return " ".join(sentences)
+def overtaken_warning(row: RuleRow, base: DeadlineRule, whose: str) -> list[str]:
+    """Return a warning if a student's due date is no extension of the class's or the section's."""
+    rule = _rule(row, base, base.max_late_days)
+    if not row.due or rule.due > base.due or (rule.due == base.due and rule != base):
+        return []
+    relation = "before" if rule.due < base.due else "at"
+    return [
+        f"{FILE}, line {row.line}: the extension for {row.cells['student']} ends {relation} {whose} deadline, "
+        "which applies."
+    ]
+
+
+@contextmanager
+def _at_line(line: int) -> Iterator[None]:
+    try:
+        yield
+    except CourseError as error:
+        raise CourseError(f"{FILE}, line {line}: {error}") from None
+
+
+def _check_row(row: Mapping[str, str]) -> None:
+    """Refuse a row that says nothing, or that has a value which could not apply."""
+    has_rule = any(row[column] for column in RULE_COLUMNS)
+    if row["student"] and row["section"]:
+        raise CourseError("a row is for either a student or a section. Empty one of the two cells.")
+    if row["extra_late_days"] and not row["student"]:
+        raise CourseError('extra late days are for one student. Fill in the "student" column.')
+    if not (has_rule or row["status"] or _whole_number(row, "extra_late_days", 0)):
+        subject = row["student"] or row["section"] or row["lab"] or "the row"
+        raise CourseError(f"{subject} has no due date, status or other value. Fill one in, or remove the row.")
+    if not row["lab"] and (has_rule or row["status"]):
+        raise CourseError('the row names no lab. Fill in the "lab" column.')
+
+
+def _add_rule(deadlines: Deadlines, row: RuleRow, available_days: int) -> None:
+    """Add the rule of a class, a section or a student, none of whom has more free late days than those available."""
+    cells, lab_rule = row.cells, deadlines.rules.get((row.lab, ""))
+    student, section = cells["student"], cells["section"]
+    rules, key = (deadlines.sections, (row.lab, section)) if section else (deadlines.rules, (row.lab, student))
+    with _at_line(row.line):
+        if key in rules:
+            raise CourseError(f"there is already a row for {key[1] or row.lab}. Remove one of the two.")
+        rule = student_rule(deadlines, row, lab_rule) if student else _rule(row, lab_rule, deadlines.most_late_days)
+        if _whole_number(cells, "max_late_days", 0) > available_days and (student or not available_days):
+            remedy = "use the column extra_late_days" if student else "set c.Ds101.late_days in my_course.py"
+            raise CourseError(
+                f"max_late_days is {cells['max_late_days']}, but it is only a limit, and "
+                f"{student or 'the course'} has {available_days}. To give free late days, {remedy}."
+            )
+        if lab_rule and cells["max_percent"] and not (row.due or cells["percent_per_day"] or rule.percent):
+            raise CourseError("max_percent only limits percent_per_day. The lab has no such penalty.")
+        if problem := row.problem or _zone_problem(cells, row.due, lab_rule):
+            if section:
+                raise CourseError(problem)
+            deadlines.errors[key] = f"{FILE}, line {row.line}: {problem}"
+    rules[key] = rule
+    if student:
+        deadlines.student_rows[key] = row
+        deadlines.warnings.extend(overtaken_warning(row, lab_rule, "the class's") if lab_rule else [])
+
+
+def _add_missing_class_rules(deadlines: Deadlines) -> None:
+    """Where only sections have rows, apply the latest deadline to the students who are in none of them."""
+    for (lab, section), rule in sorted(deadlines.sections.items(), key=lambda item: item[1].due, reverse=True):
+        lab_rule = deadlines.rules.setdefault((lab, ""), rule)
+        deadlines.sections[lab, section] = replace(rule, extension=rule.due - lab_rule.due)
 
 
 def _in_utc(moment: datetime, zone: tzinfo) -> datetime:
@@ -232,7 +283,7 @@ def _in_utc(moment: datetime, zone: tzinfo) -> datetime:
 
 def _check_columns(table: Table) -> None:
     reject_misspelled_columns(FILE, table, COLUMNS)
-    if "lab" not in table.columns or table.columns.isdisjoint({"due", "status"}):
+    if "lab" not in table.columns or table.columns.isdisjoint({"due", "status", "extra_late_days"}):
         raise CourseError(f"{FILE} needs a header row with the columns lab and due. It may have {', '.join(COLUMNS)}.")
     if unknown := [f'"{title}"' for title in table.ignored if not FREE_TEXT.search(column_key(title))]:
         raise CourseError(
@@ -286,6 +337,12 @@ def _number(row: Mapping[str, str], column: str, default: float, maximum: float)
     return number
 
 
+def _whole_number(row: Mapping[str, str], column: str, default: int) -> int:
+    if (number := _number(row, column, default, MAX_LATE_DAYS)) % 1:
+        raise CourseError(f'{column} is "{row[column]}", but it must be a whole number.')
+    return int(number)
+
+
 def _zone(name: str) -> ZoneInfo:
     try:
         return ZoneInfo(name)
@@ -300,31 +357,25 @@ def _no_earlier_than(lab_rule: DeadlineRule, rule: DeadlineRule) -> DeadlineRule
     if rule.due < lab_rule.due:
         percent, max_percent = min(rule.percent, lab_rule.percent), min(rule.max_percent, lab_rule.max_percent)
         rule = replace(rule, percent=percent, max_percent=max_percent)
-    return replace(rule, due=due, grace=grace, extension=due - lab_rule.due)
+    return replace(rule, due=due, grace=grace, extension=lab_rule.extension + (due - lab_rule.due))
 
 
-def _rule(row: Mapping[str, str], due: datetime | None, lab_rule: DeadlineRule | None, late_days: int) -> DeadlineRule:
-    if due is None and lab_rule is None:
-        raise CourseError(f'{row["lab"]} has no due date. Fill in the "due" column.')
-    base = lab_rule or DeadlineRule(datetime.min, max_late_days=late_days)
-    if (max_late_days := _number(row, "max_late_days", base.max_late_days, MAX_LATE_DAYS)) % 1:
-        raise CourseError(f'max_late_days is "{row["max_late_days"]}", but it must be a whole number.')
-    if row["student"] and max_late_days > late_days:
-        raise CourseError(
-            f"max_late_days is {row['max_late_days']}, but it is only a limit, and each student has {late_days} for "
-            f"the course. To give {row['student']} more time, leave it empty and enter a later due date."
-        )
-    zone = _zone(row["timezone"]) if row["timezone"] else (due and due.tzinfo) or base.local_zone
+def _rule(row: RuleRow, inherited: DeadlineRule | None, late_days: int) -> DeadlineRule:
+    cells, due = row.cells, row.due
+    if due is None and inherited is None:
+        raise CourseError(f'{cells["lab"]} has no due date. Fill in the "due" column.')
+    base = inherited or DeadlineRule(datetime.min, max_late_days=late_days)
+    zone = _zone(cells["timezone"]) if cells["timezone"] else (due and due.tzinfo) or base.local_zone
     try:
         due_in_utc = _in_utc(due, zone) if due else base.due
     except OverflowError:
-        raise CourseError(f'"{row["due"]}" is out of range. Check the year.') from None
-    rule = DeadlineRule(
+        raise CourseError(f'"{cells["due"]}" is out of range. Check the year.') from None
+    return DeadlineRule(
         due=due_in_utc,
-        grace=timedelta(minutes=_number(row, "grace_minutes", base.grace / timedelta(minutes=1), 1_000_000)),
-        percent=_number(row, "percent_per_day", base.percent, 100),
-        max_percent=_number(row, "max_percent", base.max_percent, 100),
-        local_zone=zone,
-        max_late_days=min(int(max_late_days), late_days),
+        grace=timedelta(minutes=_number(cells, "grace_minutes", base.grace / timedelta(minutes=1), 1_000_000)),
+        percent=_number(cells, "percent_per_day", base.percent, 100),
+        max_percent=_number(cells, "max_percent", base.max_percent, 100),
+        extension=inherited.extension + (due_in_utc - inherited.due) if inherited else timedelta(),
+        local_zone=inherited.local_zone if inherited else zone,
+        max_late_days=min(_whole_number(cells, "max_late_days", base.max_late_days), late_days),
     )
-    return replace(rule, extension=rule.due - lab_rule.due, local_zone=lab_rule.local_zone) if lab_rule else rule

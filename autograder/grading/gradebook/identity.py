@@ -47,6 +47,15 @@ class ListEntry(Record, eq=False):
     is_missing: Mapped[bool] = mapped_column(default=False)
 
 
+class FormerSection(Record, eq=False):
+    """The section in which a student submitted a lab before moving to another, and whose deadline still applies."""
+
+    __tablename__ = "ds101_former_sections"
+    lab: Mapped[str] = mapped_column(String(128), primary_key=True)
+    student: Mapped[str] = mapped_column(String(128), primary_key=True)
+    section: Mapped[str] = mapped_column(Text)
+
+
 class Excusal(Record, eq=False):
     """A student whom the gradebook of the LMS excuses from a lab."""
 

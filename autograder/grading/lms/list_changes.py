@@ -8,9 +8,10 @@ missing student is never deleted, and is left out only of exports in which their
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 
+from nbgrader.api import Assignment, SubmittedAssignment
 from sqlalchemy import select
 
-from autograder.grading.gradebook.identity import Directory, Excusal, ListEntry, full_name
+from autograder.grading.gradebook.identity import Directory, Excusal, FormerSection, ListEntry, full_name
 from autograder.grading.lms.class_lists import GradeColumn, Person
 
 MAX_NAMES = 20
@@ -41,13 +42,18 @@ def record_members(
     if replaces_all:
         replaced = set(enrolled)
     missing, returned = replaced - present, present - enrolled.keys()
+    sections = {student_id: entry.section for student_id, entry in entries.items()}
+    for person, student_id in student_ids.items():
+        if person.section and person.section != sections[student_id]:
+            _move(directory, entries[student_id], person.section)
+            sections[student_id] = person.section
     # Students stay on their list if a file only corrects their details, so that its next version can report them.
     if replaced or returned or not present <= earlier:
         number = 1 + max(entry.list_number for entry in entries.values())
         for student_id in missing:
-            directory.session.merge(ListEntry(student_id, number, is_missing=True))
-        for person, student_id in student_ids.items():
-            directory.session.merge(ListEntry(student_id, number, person.section, is_missing=False))
+            directory.session.merge(ListEntry(student_id, number, sections[student_id], is_missing=True))
+        for student_id in present:
+            directory.session.merge(ListEntry(student_id, number, sections[student_id], is_missing=False))
     messages = []
     if missing:
         messages.append(
@@ -87,6 +93,16 @@ def record_excusals(
     directory.session.add_all(Excusal(lab, student_id) for student_id in excused - before)
     changes = {"Excused": excused - before, "No longer excused": (before & present) - excused}
     return [f"{change} from {lab}: {', '.join(sorted(students))}." for change, students in changes.items() if students]
+
+
+def _move(directory: Directory, entry: ListEntry, section: str) -> None:
+    """Record a student's new section. The labs that have been graded keep the deadline of the old one."""
+    session, student = directory.session, directory.current_id(entry.student)
+    graded = select(Assignment.name).join(SubmittedAssignment).where(SubmittedAssignment.student_id == student)
+    for lab in session.scalars(graded).all() if entry.section else ():
+        if session.get(FormerSection, (lab, student)) is None:
+            session.add(FormerSection(lab, student, entry.section))
+    session.merge(ListEntry(entry.student, entry.list_number, section, entry.is_missing))
 
 
 def _compare(entries: Mapping[str, ListEntry], present: set[str]) -> tuple[set[str], set[str]]:

@@ -86,8 +86,8 @@ def _withdraw_protected(converter: Any) -> Iterator[str]:
 def _apply_late_days(converter: Any) -> None:
     """Correct the penalties in nbgrader's rows. Its plugin sees one submission, and so knows of no free late days."""
     try:
-        if (course := Course.of(converter.config)).late_days:
-            term = Term(course)
+        term = Term(Course.of(converter.config))
+        if term.rules.most_late_days:
             for lab in {Path(folder).name for folder in converter.assignments}:
                 term.grades(lab)
     except Ds101Error as error:

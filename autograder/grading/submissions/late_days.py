@@ -45,6 +45,10 @@ def with_accounts(directory: Directory, deadlines: Deadlines, lab: str, left: Ma
     submitters = submitters_of(directory, lab)
     full = Account(frozenset({directory.course.late_days}))
     accounts = {student: left.get(student, full) for student in {*directory.students, *submitters, *left}}
+    first_labs = {lab, ""} if spending_order(deadlines)[:1] == [lab] else {lab}
+    for (first_lab, student), days in deadlines.extra_days.items():
+        if first_lab in first_labs and (account := accounts.get(student)):
+            accounts[student] = account._replace(balances=frozenset(balance + days for balance in account.balances))
     absent = [account for student, account in accounts.items() if student not in submitters]
     for student in _unidentified(directory, lab):
         balances = accounts[student].balances.union(*(account.balances for account in absent))
@@ -116,7 +120,7 @@ def doubtful_lateness(
             times = [time_range(directory, rule, lab, student, name, row)[1] for name in names]
             times += [row and row.timestamp, now() if student in changing else None]
             # Later work spends no more days than work that is late by exactly the most that the lab can use.
-            ranges[student] = range(min(max(days_late(rule, time) for time in times), course.late_days) + 1)
+            ranges[student] = range(min(max(days_late(rule, time) for time in times), rule.max_late_days) + 1)
     return ranges
 
 

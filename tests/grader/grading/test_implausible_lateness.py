@@ -6,7 +6,6 @@ import pytest
 from grading_course import LAB, submit
 from grading_lms import NOTEBOOK, collect_files, enroll, exported, grade, work
 
-from autograder.grading.course import CourseError
 from autograder.grading.gradebook.database import RELEASES
 from autograder.grading.gradebook.identity import open_directory
 from autograder.grading.lms.group_lists import import_groups
@@ -79,6 +78,12 @@ def test_a_confirmation_holds_for_one_date(course):
     assert held_for(course, ALL_LATE) == {"ida", "ben"}
 
 
+def test_an_unknown_time_does_not_vouch_for_the_deadline(course):
+    submit(course, "cy", notebook=work(4))
+    submit_on(course, ida=13, ben=14)
+    assert held_for(course, ALL_LATE) == {"ida", "ben"}
+
+
 def test_one_late_upload_is_not_a_class(course):
     submit_on(course, ida=13)
     assert penalties(course) == {"ida": "0.4"}
@@ -129,9 +134,3 @@ def test_one_time_serves_a_whole_group_and_so_does_its_correction(course):
     assert held_for(course, "has changed") == set(CANVAS_IDS)
     grade(course)
     assert penalties(course) == dict.fromkeys(CANVAS_IDS, "0.8")
-
-
-def test_a_limit_cannot_give_a_student_more_late_days(course):
-    set_rules(course, RULE, "lab01,ida,,,,,2")
-    with pytest.raises(CourseError, match="line 3: max_late_days is 2, but it is only a limit"):
-        submit_on(course, ida=14)

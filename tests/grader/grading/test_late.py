@@ -9,7 +9,8 @@ import pytest
 from traitlets.config import Config
 
 from autograder.grading.course import Course, CourseError
-from autograder.grading.gradebook.deadlines import Deadlines, format_due_dates, read_deadlines
+from autograder.grading.gradebook.dates_page import format_due_dates
+from autograder.grading.gradebook.deadlines import Deadlines, read_deadlines
 from autograder.grading.gradebook.late_penalty import parse_timestamp, penalty
 
 HEAD = "lab,student,due,timezone,grace_minutes,percent_per_day,most_percent\n"
@@ -119,7 +120,7 @@ def test_a_lab_that_is_not_listed_has_no_deadline(tmp_path: Path) -> None:
         (HEAD + 'lab01,,2026-10-12,,"1,440",,\n', 'grace_minutes is "1,440", which is ambiguous'),
         (HEAD + "lab01,,,,,10,\n", "line 2: lab01 has no due date"),
         (HEAD + RULE + RULE, "line 3: there is already a row for lab01-framing"),
-        (HEAD + ",ada,2026-10-12,,,,\n", "line 2: There is no lab called ''"),
+        (HEAD + ",ada,2026-10-12,,,,\n", "line 2: the row names no lab"),
         (HEAD + RULE + "lab01-framing,,2026-10-13,,,,\n", "line 3: there is already a row for lab01-framing"),
         (
             HEAD + "lab09,,2026-10-12,,,,\n",

@@ -23,7 +23,8 @@ from rich.console import Console
 
 from autograder.grading.course import Course, CourseError, open_course
 from autograder.grading.grade import Options, grade
-from autograder.grading.gradebook.deadlines import format_due_dates, read_deadlines
+from autograder.grading.gradebook.dates_page import format_due_dates
+from autograder.grading.gradebook.deadlines import read_deadlines
 from autograder.grading.lms.nbgrader_export import FinalGradesPlugin
 from autograder.grading.plugins.exchange import ReleaseFeedback
 

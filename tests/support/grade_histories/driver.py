@@ -154,7 +154,8 @@ def write_deadlines(term, year=lms_files.YEAR):
     for lab in term.labs:
         policy = lab.policy
         penalty = f"{policy.percent_per_day},{policy.max_percent}"
-        rows.append(f"{lab.name},,{year}-10-{policy.due} 23:59,UTC,{penalty},{policy.caps.get('', '')},")
+        limit = policy.caps.get("", "") if term.late_days else ""  # A course without late days refuses a limit.
+        rows.append(f"{lab.name},,{year}-10-{policy.due} 23:59,UTC,{penalty},{limit},")
         for student in lms_files.STUDENTS:
             due = f"{lms_files.YEAR}-10-{policy.extensions[student]} 23:59" if student in policy.extensions else ""
             # A student's limit above the course's days is refused. A lower one has the same effect.
