@@ -21,6 +21,7 @@ from autograder.grading.lms.placement import Outcome
 from autograder.grading.locking import lock_course
 from autograder.grading.reports.feedback import select_students, write_pages
 from autograder.grading.reports.feedback_status import without_balance
+from autograder.grading.reports.returned_pages import record_pages
 from autograder.grading.submissions.finality import NOT_REVIEWED, UNGRADED, Term
 from ds101.text import plural
 
@@ -41,7 +42,13 @@ GROUP_DIFFERS = (
 
 
 def write_archive(
-    course: Course, name: str, system: str, out: Console, path: Path | None = None, students: Sequence[str] = ()
+    course: Course,
+    name: str,
+    system: str,
+    out: Console,
+    path: Path | None = None,
+    students: Sequence[str] = (),
+    term: Term | None = None,
 ) -> Outcome:
     """Generate the feedback pages of a lab, and write those with final grades to an archive.
 
@@ -52,6 +59,7 @@ def write_archive(
         out: The console for the table of pages.
         path: The file to write. The default is feedback-LAB-SYSTEM.zip in the course's root.
         students: The students to include, along with those who share their pages. The default is everyone.
+        term: The course's grades, if the caller needs them too.
 
     Returns:
         The messages for the instructor, with a problem for every submission that was left out.
@@ -67,17 +75,18 @@ def write_archive(
     if path.suffix.casefold() != ".zip":
         raise CourseError(f"The archive cannot be called {path}. Choose a name that ends in .zip with --output.")
     with lock_course(course):  # Otherwise, `collect` could move a submission between generating and naming its page.
-        term = Term(course)
+        term = term or Term(course)
         by_lab, recorded = current_grades(term, [lab], outcome)
         grades = {student: grade for student, grade in by_lab[lab].items() if student in term.grades(lab)}
         wanted = select_students(grades, students, lab)
-        pages = write_pages(term, lab, out)
-        withheld = _withheld(grades, pages)
         with open_directory(course) as directory:
-            unconfirmed = f"The owner is not confirmed. Run `ds101 collect {short_name(lab)}` with --yes or --match."
-            withheld |= dict.fromkeys(unconfirmed_holders(directory, [lab]), unconfirmed)
+            unconfirmed = unconfirmed_holders(directory, [lab])
             recipients = RECIPIENTS[system](directory, lab, sorted(grades))
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
+        wanted = wanted.union(*(members for members in recipients.files.values() if not wanted.isdisjoint(members)))
+        pages = write_pages(term, lab, out, wanted if students else ())
+        question = f"The owner is not confirmed. Run `ds101 collect {short_name(lab)}` with --yes or --match."
+        withheld = _withheld(grades, pages) | dict.fromkeys(unconfirmed, question)
         files, left_out = _deliverable(recipients, wanted, withheld, results, system)
         entries = {
             name: (page, len(members) > 1)
@@ -86,6 +95,7 @@ def write_archive(
         }
         if entries:
             _write_zip(path, entries)
+            advice = record_pages(term, lab, pages, files.values(), system, is_selection=bool(students))
     for reason, names in left_out.items():
         outcome.problem(f"Left out of the archive: {', '.join(sorted(names))}. {reason}")
     if not files:
@@ -95,6 +105,7 @@ def write_archive(
     if any(len(members) > 1 for members in files.values()):
         outcome.append(GROUP_NOTES[system])
     outcome.append(f"Wrote {path} with {len(entries)} {plural(len(entries), 'page')}. {INSTRUCTIONS[system]}")
+    outcome.extend(advice)
     return outcome
 
 
@@ -104,7 +115,7 @@ def _withheld(grades: Mapping[str, LabGrade], pages: Container[str]) -> dict[str
     for student, grade in grades.items():
         if grade.withheld:
             reasons[student] = (
-                f"The grade of {student} is withheld until you clear the status in deadlines.csv. "
+                f"The grade of {student} is withheld until you remove the status's row from deadlines.csv. "
                 "If a group shares the page, send the other members their own pages from feedback/."
             )
         elif grade.held:

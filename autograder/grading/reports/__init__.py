@@ -6,6 +6,7 @@
 - feedback_status.py      says which submission counts, or removes the scores of a grade that is not final
 - feedback_summary.py     names the tasks in the summary of a feedback page
 - feedback_comments.py    shows a grader's comment as plain text or as Markdown
+- returned_pages.py       remembers which pages were returned, and names those that have changed since
 - report.py               `ds101 report`
 - lost_points.py          groups a class by failing step, broken property and missed rubric item
 - public_solutions.py     finds copies of the reference solution and of the alternative solutions

@@ -11,22 +11,24 @@ from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import open_gradebook
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.reports.feedback_files import generate_pages
+from autograder.grading.reports.returned_pages import record_pages
 from autograder.grading.reports.tables import format_points, plain
 from autograder.grading.submissions.finality import Term
-from autograder.grading.submissions.staleness import stale_warnings
 from autograder.grading.submissions.versions import listed
 
 NOT_FINAL = "The grade is not final for {}, so the feedback shows no score. {}"
-WITHHELD = "Withheld in deadlines.csv. Clear the status, and generate the feedback again."
+WITHHELD = "Withheld in deadlines.csv. Remove the status's row, and generate the feedback again."
 
 
-def feedback(course: Course, name: str, out: Console, students: Sequence[str] = ()) -> bool:
+def feedback(course: Course, name: str, out: Console, students: Sequence[str] = (), term: Term | None = None) -> bool:
     """Generate the feedback of a lab for some `students` or for all, and return whether all pages were written."""
     lab = course.lab(name)
     with open_gradebook(course) as book, book.transaction() as session:
         wanted = select_students([row.student_id for row in submissions_of(session, lab)], students, lab)
-    term = Term(course)
+    term = term or Term(course)
     pages = write_pages(term, lab, out, wanted if students else ())
+    for advice in record_pages(term, lab, pages, ([student] for student in pages), "", is_selection=bool(students)):
+        out.print(plain(advice), soft_wrap=True)
     return all(student in pages or term.grades(lab)[student].is_withheld for student in wanted)
 
 
@@ -51,7 +53,7 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     standings = term.grades(lab, lambda problem: out.print(plain(problem), soft_wrap=True))
     graded = sorted(student for student, standing in standings.items() if standing.raw is not None)
     students = [student for student in graded if not only or student in only]
-    if not students:
+    if not graded:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
     held = {student: standings[student].explanation for student in students if not standings[student].is_final}
     notices: list[str] = []
@@ -72,6 +74,6 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     for reason in dict.fromkeys(held.values()):
         names = [student for student in held if held[student] == reason]
         out.print(plain(NOT_FINAL.format(listed(names), reason)), soft_wrap=True)
-    for warning in [*stale_warnings(course, lab), *notices]:
+    for warning in notices:
         out.print(plain(warning), soft_wrap=True)
     return pages
