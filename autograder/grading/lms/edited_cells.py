@@ -100,6 +100,7 @@ def _is_replaceable(events: list[CellEvent], min_places: int, maximum: float) ->
     """Return whether the newest imported value of a cell was sent by ds101 or released by the instructor.
 
     Once the LMS has shown a sent value, the earlier ones are gone from it. If one returns, a person has put it back.
+    The same holds for a released value once the LMS has shown any other.
     """
 
     def is_shown(cell: str, event: CellEvent) -> bool:
@@ -110,7 +111,7 @@ def _is_replaceable(events: list[CellEvent], min_places: int, maximum: float) ->
         if event.kind == SHOWN:
             cell = event.text
             position = next((index for index, earlier in enumerate(own) if is_shown(cell, earlier)), 0)
-            del own[:position]
+            own = [earlier for earlier in own[position:] if earlier.kind == SENT or is_shown(cell, earlier)]
         else:
             own.insert(0 if event.kind == RELEASED else len(own), event)
     return any(is_shown(cell, event) for event in own)

@@ -123,10 +123,11 @@ def test_an_earlier_export_is_no_edit_until_the_lms_has_shown_a_later_one(canvas
     assert canvas.export()[0] == {}
 
 
-def test_a_replaced_value_is_protected_if_a_person_enters_it_again(canvas: Lms) -> None:
+@pytest.mark.parametrize("in_between", ["6.00", "8.00", ""])
+def test_a_replaced_value_is_protected_if_a_person_enters_it_again(canvas: Lms, in_between: str) -> None:
     canvas.show(ida="9.00", ben="")
     assert canvas.export("all")[0] == {"ida": "6"}
-    canvas.show(ida="6.00")
+    canvas.show(ida=in_between)
     canvas.show(ida="9.00")
     assert canvas.export()[0] == {}
 
