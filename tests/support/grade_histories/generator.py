@@ -62,6 +62,8 @@ class _Generator:
         yield f"course {self.lms} {self.rule}"
         if self.grouping:
             yield f"{self.grouping} {' '.join(MEMBERS)}"
+        if self.round_trip in self.kinds:
+            yield f"out_of {self.pick([10, 7, 100])}"
         care = self.pick([0.7, 0.95])
         for day in sorted(self.random.sample(DAYS, self.pick([2, 3, 3]))):
             self.days.append(day)
@@ -211,7 +213,7 @@ class _Generator:
 
     def round_trip(self):
         """Let people edit the LMS's gradebook between its imports and the uploads of exports."""
-        values = ["9.5", "3", "0", "", *([EXCUSALS[self.lms]] if self.lms in EXCUSALS else [])]
+        values = ["6.5", "3", "0", "", *([EXCUSALS[self.lms]] if self.lms in EXCUSALS else [])]
         if self._chance(0.5):
             yield self.pick(["send", "gradebook"])
         for student in self._students():

@@ -5,6 +5,7 @@ from typing import NamedTuple
 from grade_histories import lms_files, properties
 from grade_histories.cells import EXCUSALS, Cell, Column, displayed
 from grade_histories.lms_files import STUDENTS
+from grade_histories.model import LAB_POINTS
 from grade_histories.properties import Violation
 from grade_histories.world import World
 
@@ -18,6 +19,10 @@ class Gradebook(NamedTuple):
 
 
 class GradebookSteps(World):
+    def out_of(self, points):
+        """Set the maximum of every lab in the LMS, before any file has been downloaded."""
+        self.term.maximum = int(points)
+
     def enter(self, student, value=""):
         """Type a grade or an excusal into the LMS, or clear the cell."""
         cell = Cell(displayed(self.term.gradebook_system, value), is_protected=True)
@@ -37,7 +42,7 @@ class GradebookSteps(World):
         """Download the gradebook, and import it."""
         term = self.term
         cells = {lab.name: lab.column.cells_at(term.now) for lab in term.labs}
-        download = Gradebook(term.now, cells, lms_files.gradebook(term.gradebook_system, cells, term.now))
+        download = Gradebook(term.now, cells, lms_files.gradebook(term.gradebook_system, cells, term.now, term.maximum))
         looks_old = any(earlier.text == download.text for earlier in term.gradebooks)
         self._save_gradebook(download)
         self.insist(f"students {lms_files.GRADEBOOK}", may_ask=looks_old)
@@ -54,15 +59,16 @@ class GradebookSteps(World):
         if "--force" in options:
             self._learn(download, Column.learn_old)
 
-    def publish(self, system="brightspace", *options):
+    def publish(self, file_format="brightspace", *options):
         """Export a file for an LMS, and return its cells by student."""
-        cells, messages = self._export_for(system, options)
+        system = file_format.removesuffix("-worksheet")
+        cells, messages = self._export_for(file_format, options)
         grades = self.export()
         if not grades:
             return cells
         column = self.lab.column
         for student in STUDENTS:
-            value = properties.value_for_lms(system, student, grades.get(student), self.lab.policy)
+            value = properties.value_for_lms(system, student, grades.get(student), self.lab.policy, self.term.maximum)
             if {student, "all"} & set(options):
                 column.allow_replacing(student, has_grade=value is not None)
             if student in cells or value is None:
@@ -81,20 +87,23 @@ class GradebookSteps(World):
         return cells
 
     def send(self, *options):
-        """Export the grades, and upload the file to the LMS."""
+        """Export the grades, and upload the file. A Moodle course that has only used worksheets gets one back."""
         system = self.term.gradebook_system
         if system == "blackboard" and not self.term.gradebooks:  # An export needs the ID of the column.
             self.gradebook()
-        cells = self.publish(system, *options)
-        repeated, _ = self._export_for(system, ())
+        file_format = "moodle-worksheet" if self.worksheets and not self.term.gradebooks else system
+        cells = self.publish(file_format, *options)
+        repeated, _ = self._export_for(file_format, ())
         if repeated != cells:
             raise Violation("repeated export", "", f"{cells} became {repeated}")
         for student, value in cells.items():
             self.lab.column.changes.append((self.term.now, student, Cell(displayed(system, value))))
 
-    def _export_for(self, system, options):
-        rows, messages = self.run_export(f"{self.name} --format {system} --no-scale {' '.join(options)}")
-        cells = {lms_files.student_in(row): row[title] for row in rows for title in row if self.name in title}
+    def _export_for(self, file_format, options):
+        scale = "--no-scale" if self.term.maximum == LAB_POINTS else f"--out-of {self.term.maximum}"
+        rows, messages = self.run_export(f"{self.name} --format {file_format} {scale} {' '.join(options)}")
+        titles = [title for row in rows[:1] for title in row if self.name in title or title == "Grade"]
+        cells = {lms_files.student_in(row): row[title] for row in rows for title in titles}
         return {student: cell if cell.isalpha() else f"{float(cell):g}" for student, cell in cells.items()}, messages
 
     def _save_gradebook(self, download):

@@ -43,10 +43,10 @@ def write_download(path, text, file_date):
     _set_modified(path, file_date)
 
 
-def gradebook(system, cells, downloaded):
+def gradebook(system, cells, downloaded, maximum):
     """Return the text of the course's gradebook. The cells are listed by lab and student."""
     people = {student: _number(student) for student in STUDENTS}
-    return _gradebook(system, people, cells, downloaded, first_column=501, maximum=10)
+    return _gradebook(system, people, cells, downloaded, first_column=501, maximum=maximum)
 
 
 def foreign_gradebook(system, labs):
@@ -103,14 +103,16 @@ def _identity(system, student, number):
 
 
 def student_in(row):
-    """Return the student in a row of a grade file, which has a login or an email address."""
+    """Return the student in a row of a grade file, which has a login, an email address or a participant number."""
+    if "Identifier" in row:
+        return _student_with(int(row["Identifier"].removeprefix("Participant ")))
     return next(name for name in STUDENTS if {name, f"#{name}", f"{name}@example.edu"} & set(row.values()))
 
 
 def recipient_of(file_name):
     """Return the student or group to whom an LMS gives a file of a feedback archive."""
     number = int(file_name.split("_")[1])
-    return GROUP if number == GROUP_NUMBER else STUDENTS[number % 100 - 1]
+    return GROUP if number == GROUP_NUMBER else _student_with(number)
 
 
 def downloadable(lms, uploads):
@@ -157,7 +159,7 @@ def _entry_name(lms, lab, student, number, upload):
             return f"{prefix}_{late}{_number(student)}_{time:%d%H%M}_{notebook}"
 
 
-def worksheet(lab, download, team):
+def worksheet(lab, download, team, maximum):
     """Return the text of Moodle's grading worksheet, which has each student's grade and the time of the last upload."""
     rows = []
     for student in STUDENTS:
@@ -168,7 +170,7 @@ def worksheet(lab, download, team):
             "Email address": f"{student}@example.edu",
             "Status": "Submitted for grading" if own else "No submission",
             "Grade": download.cells.get(student, Cell()).text,
-            "Maximum grade": "10.00",
+            "Maximum grade": f"{maximum:.2f}",
             "Last modified (submission)": f"{time_of(own[-1]):%A, %-d %B %Y, %-I:%M %p}" if own else "-",
         }
         if team:
@@ -207,6 +209,10 @@ def _number(student):
 def _participant(lab, student):
     """Return a student's number in Moodle, which differs between assignments."""
     return _number(student) + 100 * LABS.index(lab.name)
+
+
+def _student_with(number):
+    return STUDENTS[number % 100 - 1]
 
 
 def _csv(rows):

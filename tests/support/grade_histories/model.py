@@ -17,6 +17,7 @@ CHECK_POINTS = 4
 WRITTEN = "why"
 QUESTIONS = (*CHECKS, WRITTEN)
 BLANK = "blank"
+LAB_POINTS = 10
 # The scores of both checks, by the student's code and then by the version of the tests. None is a held check.
 SCORES = {
     "good": [(4, 4), (4, 4)],
@@ -193,6 +194,8 @@ class Submission:
         for versions in product(*map(self._versions, works)):
             ranks = {version: self._rank(balances, policy, version, lucky_works) for version in versions}
             tied = [version for version in versions if ranks[version] == max(ranks.values())]
+            if all(policy.lateness(name, tied[0].upload, balance).percent == 100 for name, balance in balances.items()):
+                yield from tied  # None of them can earn anything, and none has to replace an earlier one.
             yield from self._later(tied, min(balances), policy)
 
     def _versions(self, work):

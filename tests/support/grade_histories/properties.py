@@ -3,6 +3,7 @@
 import re
 
 from grade_histories.assignment import HIDDEN_MESSAGE
+from grade_histories.model import LAB_POINTS
 
 ROUNDING = 0.011  # The penalty and the grade are each rounded to 0.01 points.
 
@@ -146,7 +147,7 @@ def check_report(page, grades):
             raise Violation("report", student, f"the histogram has {ranges}, but the grade is {grade.final:g}")
 
 
-def value_for_lms(system, student, grade, policy):
+def value_for_lms(system, student, grade, policy, maximum):
     """Return what ds101 has for a student's cell, or None if it has nothing."""
     if policy.is_withheld(student):
         return None
@@ -154,7 +155,8 @@ def value_for_lms(system, student, grade, policy):
         return "EX" if system == "canvas" else None
     if grade is None or grade.final is None:
         return None
-    return f"{min(grade.final, 10) if system == 'moodle' else grade.final:g}"  # Moodle rejects more than the maximum.
+    scaled = round(grade.final * (maximum / LAB_POINTS), 2)
+    return f"{min(scaled, maximum) if system == 'moodle' else scaled:g}"  # Moodle rejects more than the maximum.
 
 
 def check_lms_cell(system, student, cell, expected):

@@ -30,7 +30,6 @@ class SubmissionSteps(World):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.downloads = []
-        self.worksheets = set()  # the texts that have been imported
         self.matched = set()  # the students whose uploads ds101 has had a chance to ask about
 
     def wait(self, day):
@@ -79,7 +78,7 @@ class SubmissionSteps(World):
     def worksheet(self, day=None):
         if self.term.lms != "moodle" or not (download := self._download(day, lms_files.WORKSHEET)):
             return
-        text = lms_files.worksheet(self.lab, download, self.lms_group)
+        text = lms_files.worksheet(self.lab, download, self.lms_group, self.term.maximum)
         lms_files.write_download(lms_files.WORKSHEET, text, self.file_date(download.time))
         self._import(download, f"students {lms_files.WORKSHEET} --lab {self.name}")
         if self._is_current(download):

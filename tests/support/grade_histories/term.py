@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from grade_histories.cells import Column
-from grade_histories.model import Policy, Submission, Upload, Work
+from grade_histories.model import LAB_POINTS, Policy, Submission, Upload, Work
 
 
 class Outcome(NamedTuple):
@@ -33,10 +33,11 @@ class Lab:
         return self.members if student in self.members else (student,)
 
     def may_look_all_late(self):
-        """Return whether several uploads without an extension have been collected, and all of them may be late."""
+        """Return whether several uploads without an extension are late, and none is known to be on time."""
         own = {self.submission_of(student) for student in self.submissions if student not in self.policy.extensions}
-        first_days = [min(submission.collected).day for submission in own if submission.collected]
-        return len(first_days) > 1 and min(first_days) > self.policy.due
+        late = [submission for submission in own if any(upload.day > self.policy.due for upload in submission.uploads)]
+        timed = [upload for submission in own for upload in submission.timed]
+        return len(late) > 1 and all(upload.day > self.policy.due for upload in timed)
 
     def submission_of(self, student):
         return self.submissions[self.group_of(student)[0]]
@@ -47,6 +48,7 @@ class Term:
     lms: str = ""
     rule: str = "latest"
     late_days: int = 0
+    maximum: int = LAB_POINTS  # of each lab in the LMS
     labs: list[Lab] = field(default_factory=list)
     day: int = 9
     minute: int = 0
