@@ -7,6 +7,7 @@ export const questions = [...document.querySelectorAll(".question-answers")].map
 export const answers = questions.flatMap((question) => question.answers);
 export const answersById = new Map(answers.map((answer) => [answer.id, answer]));
 export const current = { question: questions[0], answer: undefined, grader: "" };
+export const undoSteps = []; // This is emptied whenever entries change in a way that cannot be undone.
 
 function readQuestion(section, index) {
   const guide = document.querySelectorAll(".question-guide")[index];
@@ -105,11 +106,20 @@ export function setGrader(name) {
 
 /** Give the current grader the entries that were made under another name. Of two entries, the newer one stays. */
 export function adoptEntries(name) {
+  undoSteps.length = 0;
   const isAdopted = (entry) => isSameName(entry.grader, name);
   const isOwn = (entry) => isAdopted(entry) || isBy(entry, current.grader);
   for (const answer of answers.filter(({ entries }) => entries.some(isAdopted))) {
     const renamed = { ...answer.entries.find(isOwn), grader: current.grader, isSaved: false };
     storeEntries(answer, [renamed, ...answer.entries.filter((entry) => !isOwn(entry))]);
+  }
+}
+
+/** Let the grader undo the change that these answers are about to get. Typing a comment is one change. */
+export function rememberGrades(changing, isTyping = false) {
+  const last = undoSteps.at(-1);
+  if (!(isTyping && last?.isTyping && last.shown === current.answer)) {
+    undoSteps.push({ shown: current.answer, isTyping, before: changing.map((answer) => [answer, answer.entries]) });
   }
 }
 

@@ -1,7 +1,7 @@
 // Completion credit: full points for the ungraded answers to one question, after a confirmation.
 
 import { element, selectPoints, showFirstUngraded, showProgress, showQuestion } from "./answers_display.js";
-import { current, enterGrade, gradeOf, isDecision, isGraded } from "./answers_state.js";
+import { current, enterGrade, gradeOf, isDecision, isGraded, rememberGrades } from "./answers_state.js";
 import { deductionsIn, joinParagraphs, ownText } from "./grade_comments.js";
 
 /** Return the line of the confirmation that counts an answer. */
@@ -41,6 +41,7 @@ export function giveCredit() {
   const { question } = current;
   const explanation = element("credit-rubric").checked ? question.completionWithRubric : question.completion;
   const credited = answersWith("credited");
+  rememberGrades(credited);
   for (const answer of credited) {
     const comment = joinParagraphs([ownText(gradeOf(answer).comment, question), explanation]);
     enterGrade(answer, { points: String(question.maximum), comment });

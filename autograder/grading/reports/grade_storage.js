@@ -35,7 +35,7 @@ export function loadGrades(id) {
   return newest.version ? [newest, ...others] : [];
 }
 
-export function storeGrades(id, [newest, ...others]) {
+export function storeGrades(id, [newest = {}, ...others]) {
   store(GRADE_KEY + id, others.length > 0 ? { ...newest, others } : newest);
 }
 

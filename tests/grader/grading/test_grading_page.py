@@ -42,7 +42,7 @@ def test_grades_from_the_keyboard_survive_a_closed_tab_and_a_new_page(page: Page
     page.keyboard.type("1,5")
     page.keyboard.press("Tab")
     page.keyboard.insert_text(COMMENT)
-    page.keyboard.type("\n")
+    page.keyboard.press("Control+Enter")
     assert page.inner_text("#comments").endswith("Second line (1)")
     page.keyboard.type("1.5c\n1.5c")  # The two rubric items have the first letters.
     assert page.title() == "lab01-framing: written answers"

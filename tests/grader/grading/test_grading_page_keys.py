@@ -246,3 +246,29 @@ def test_the_page_says_that_an_empty_field_removes_no_points(page: Page, tmp_pat
     assert "An empty field removes no points from the gradebook." in page.inner_text("#status")
     page.keyboard.type("1")
     assert "empty" not in page.inner_text("#status")
+
+
+def test_enter_starts_a_new_line_in_a_comment_and_marks_nothing(page: Page, tmp_path: Path) -> None:
+    open_page(page, tmp_path, question("why", [answer(), answer()]))
+    page.keyboard.type("1")
+    page.keyboard.press("Tab")
+    page.keyboard.type("A good start.\nBut a cache can be stale.")
+    page.keyboard.press("Control+Enter")
+    assert page.inner_text("#position").startswith("Answer 2 of 2")
+    assert saved_grades(page, tmp_path / "a.csv") == [("1", "A good start.\nBut a cache can be stale."), ("", "")]
+
+
+def test_mistaken_keys_and_completion_credit_can_be_undone(page: Page, tmp_path: Path) -> None:
+    open_page(page, tmp_path, question("why", [answer(), answer(), answer()]))
+    page.keyboard.type("1")
+    page.keyboard.press("Tab")
+    page.keyboard.type("Vague.")
+    page.keyboard.press("Control+Enter")
+    page.keyboard.type("b\n")
+    give_credit(page)
+    for _ in range(2):
+        page.keyboard.press("Control+z")
+    assert page.inner_text("#position").startswith("Answer 2 of 3")
+    page.reload()
+    page.wait_for_selector("#points:enabled")
+    assert saved_grades(page, tmp_path / "a.csv") == [("1", "Vague."), ("", ""), ("", "")]
