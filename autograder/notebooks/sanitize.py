@@ -25,6 +25,7 @@ HARMLESS = (
     "b|i|em|strong|code|pre|sub|sup|br|hr|p|ul|ol|li|details|summary|table|thead|tbody|tr|td|th|h[1-6]|blockquote|kbd|s"
 )
 TAG = re.compile(rf"<(?!/?(?:{HARMLESS})\s*/?>)(?=[a-zA-Z/!?])", re.IGNORECASE)
+TAG_START = re.compile(r"<(?=[a-zA-Z/!?])")
 UNKNOWN_TAG = re.compile(rf"<(?!/?(?:{'|'.join(HTML)})(?:\s*/?>|\s+[\w-]+=)|https?:)(?=[a-z/])", re.IGNORECASE)
 
 
@@ -35,6 +36,11 @@ def escape_unknown_tags(markdown: str) -> str:
     '<b>Use</b> List&lt;int> if a&lt;b or c>d'
     """
     return UNKNOWN_TAG.sub("&lt;", markdown)
+
+
+def as_typed(markdown: str) -> str:
+    """Turn all of a student's HTML tags into text, because they could hide words or imitate the page."""
+    return TAG_START.sub("&lt;", markdown)
 
 
 def sanitize_text_cells(notebook: NotebookNode) -> None:

@@ -20,7 +20,7 @@ from autograder.grading.lms.matching import unconfirmed_holders
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.locking import lock_course
 from autograder.grading.reports.feedback import select_students, write_pages
-from autograder.grading.reports.feedback_status import without_balance
+from autograder.grading.reports.feedback_files import group_pages
 from autograder.grading.reports.returned_pages import record_pages
 from autograder.grading.submissions.finality import NOT_REVIEWED, UNGRADED, Term
 from ds101.text import plural
@@ -88,8 +88,10 @@ def write_archive(
         question = f"The owner is not confirmed. Run `ds101 collect {short_name(lab)}` with --yes or --match."
         withheld = _withheld(grades, pages) | dict.fromkeys(unconfirmed, question)
         files, left_out = _deliverable(recipients, wanted, withheld, results, system)
+        groups = [members for members in files.values() if len(members) > 1]
+        shared = group_pages(term, lab, groups) if groups else {}
         entries = {
-            name: (page, len(members) > 1)
+            name: shared.get(page) or page.read_bytes()
             for file, members in files.items()
             for name, page in name_pages(file, pages[members[0]]).items()
         }
@@ -102,7 +104,7 @@ def write_archive(
         earlier = f" Do not upload {path}, which is from an earlier run." if path.exists() else ""
         outcome.problem(f"No archive was written, because no page can be returned.{earlier}")
         return outcome
-    if any(len(members) > 1 for members in files.values()):
+    if groups:
         outcome.append(GROUP_NOTES[system])
     outcome.append(f"Wrote {path} with {len(entries)} {plural(len(entries), 'page')}. {INSTRUCTIONS[system]}")
     outcome.extend(advice)
@@ -159,8 +161,7 @@ def _deliverable(
     return files, left_out
 
 
-def _write_zip(path: Path, pages: Mapping[str, tuple[Path, bool]]) -> None:
-    """Write the pages by name. Each comes with whether a group shares it."""
+def _write_zip(path: Path, pages: Mapping[str, bytes]) -> None:
     with replacing(path) as temporary, ZipFile(temporary, "w", ZIP_DEFLATED) as archive:
-        for name, (page, is_shared) in sorted(pages.items()):
-            archive.writestr(name, without_balance(page.read_bytes()) if is_shared else page.read_bytes())
+        for name, page in sorted(pages.items()):
+            archive.writestr(name, page)

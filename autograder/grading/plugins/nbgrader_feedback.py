@@ -16,7 +16,8 @@ from autograder.grading.course import Course
 from autograder.grading.settings import is_configured
 from ds101.errors import Ds101Error
 lazy from autograder.grading.reports.feedback_files import PageWriter, waiting_notice
-lazy from autograder.grading.submissions.finality import Standing, Term
+lazy from autograder.grading.reports.feedback_page import LabPages
+lazy from autograder.grading.submissions.finality import Term
 
 
 def update_grades_before_feedback() -> None:
@@ -31,21 +32,24 @@ def convert_notebooks(converter: Any) -> None:
         return
     sources, writer = sorted(map(Path, converter.assignments)), PageWriter(converter)
     warn = partial(converter.log.warning, "%s")
+    labs = {source.name for source in sources}
     try:
         term = Term(Course.of(converter.config))
-        standings = {lab: term.grades(lab, warn) for lab in {source.name for source in sources}}
-        notices = {lab: waiting_notice(term, lab) for lab in standings}
+        for lab in labs:
+            term.grades(lab, warn)
+        pages = {lab: LabPages(term, lab) for lab in labs}
+        notices = {lab: waiting_notice(term, lab) for lab in labs}
     except Ds101Error as error:
         warn(error)
-        standings, notices = {}, {}
+        pages, notices = {lab: LabPages(None, lab) for lab in labs}, {}
     for source in sources:
         student, lab = source.parts[-2:]
-        standing = standings.get(lab, {}).get(student, Standing(is_final=False))
+        standing = pages[lab].standing(student)
         if standing.is_withheld:
             warn(f"The grade of {student} in {lab} is withheld, so it has no page.")
         elif not standing.is_final:
             warn(f"The grade of {student} in {lab} is not final, so its page has no score.")
-        writer.write(source, standing, is_early=notices.get(lab) != "")  # Unreadable deadlines may still be open.
+        writer.write(source, pages[lab], is_early=notices.get(lab) != "")  # Unreadable deadlines may still be open.
     for lab in sorted(writer.incomplete_labs & notices.keys()):
         warn(notices[lab])
     for student, message in writer.errors.items():

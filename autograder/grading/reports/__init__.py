@@ -3,8 +3,10 @@
 - tables.py               the tables that `ds101 grade` prints
 - feedback.py             `ds101 feedback`
 - feedback_files.py       writes the files in feedback/
-- feedback_status.py      says which submission counts, or removes the scores of a grade that is not final
-- feedback_summary.py     names the tasks in the summary of a feedback page
+- feedback_page.py        renders a feedback page from feedback.html.j2 and feedback.css
+- feedback_grade.py       works out the grade with which that page opens
+- feedback_sections.py    divides a graded notebook into that page's sections
+- feedback_summary.py     names the tasks on that page
 - feedback_comments.py    shows a grader's comment as plain text or as Markdown
 - returned_pages.py       remembers which pages were returned, and names those that have changed since
 - report.py               `ds101 report`
@@ -13,7 +15,7 @@
 - similarity.py           finds similar solutions
 - written_answers.py      reads the written answers and the checks, with their grades
 - answers.py              `ds101 answers`, which writes the grading page
-- answer_outputs.py       shows the outputs of an answer's code cells on that page
+- answer_outputs.py       shows an answer's cells and outputs, on that page and in the feedback
 - held_checks.py          shows a check's reason, code, card and proposed points on that page
 - check_code.py           selects the cells and modules that a grader needs for a check
 - anonymity.py            removes names from that page

@@ -1,10 +1,10 @@
-"""The outputs of an answer's code cells, as HTML that runs no code and makes no requests."""
+"""The cells of an answer and their outputs, as HTML that runs no code and makes no requests."""
 
 import json
 import re
 from collections.abc import Callable
 from contextlib import suppress
-from html import escape
+from html import escape, unescape
 from pathlib import Path
 
 from nbformat import NotebookNode
@@ -13,7 +13,7 @@ from autograder.notebooks.formulas import render
 from autograder.notebooks.html import COLOR, sanitize_html
 from autograder.notebooks.outputs import well_formed
 from autograder.notebooks.parse import PICTURES
-from autograder.notebooks.sanitize import sanitize_output
+from autograder.notebooks.sanitize import as_typed, sanitize_output
 
 Mask = Callable[[str], str]  # removes the student's names from a text
 
@@ -27,6 +27,20 @@ def with_outputs(cells: list[NotebookNode], path: Path) -> list[NotebookNode]:
                 outputs = list(well_formed(saved.get("outputs")))
                 runs[saved.get("id")] = {"outputs": outputs, "execution_count": saved.get("execution_count")}
     return [NotebookNode(cell, **runs.get(cell.id, {"outputs": []})) for cell in cells]
+
+
+def cell_html(cell: NotebookNode) -> str:
+    """Render a cell's source, with its formulas and images."""
+    if cell.cell_type != "markdown":
+        source = unescape(cell.source) if cell.cell_type == "raw" else cell.source  # A raw cell was stored escaped.
+        return f"<pre>{escape(source)}</pre>"
+    return render(cell.source, sanitize_html, cell.get("attachments"))
+
+
+def typed_html(cell: NotebookNode, mask: Mask) -> str:
+    """Render a student's cell, with its HTML tags as text."""
+    source = as_typed(cell.source) if cell.cell_type == "markdown" else cell.source
+    return cell_html(NotebookNode(cell, source=mask(source)))
 
 
 def outputs_html(outputs: list[NotebookNode], mask: Mask) -> str:

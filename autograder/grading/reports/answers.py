@@ -9,17 +9,14 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
-from html import escape, unescape
 from pathlib import Path
 from typing import Any
-
-from nbformat import NotebookNode
 
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.grader_records import agreed_points
 from autograder.grading.gradebook.remarks import standing_remarks, with_remarks
 from autograder.grading.reports.anonymity import anonymous_notice, without_names
-from autograder.grading.reports.answer_outputs import Mask, outputs_html, with_outputs
+from autograder.grading.reports.answer_outputs import Mask, cell_html, outputs_html, typed_html, with_outputs
 from autograder.grading.reports.held_checks import check_view
 from autograder.grading.reports.pages import write_page
 from autograder.grading.reports.written_answers import Answer, Question, for_graders, read_questions
@@ -28,7 +25,6 @@ from autograder.notebooks.formulas import render
 from autograder.notebooks.html import sanitize_html
 from ds101.reports.card.markup import style_element
 
-TAG_START = re.compile(r"<(?=[a-zA-Z/!?])")
 UNREADABLE = (
     "The graded notebooks of {students} are missing or damaged, so their answers are not shown. "
     "Regrade them with `ds101 grade {lab} --student NAME`."
@@ -148,24 +144,16 @@ def _question_view(
         "completion_with_rubric": completion_comment(question.rubric),
         "text": render(question.text, sanitize_html, question.images),
         "mark_scheme": render(question.mark_scheme, sanitize_html),
-        "model": _html(question.model) if options.model_answers and question.model else "",
+        "model": cell_html(question.model) if options.model_answers and question.model else "",
         "answers": [_answer_view(course, lab, question, answer, options) for answer in ordered],
     }
 
 
 def _written_view(answer: Answer, path: Path, *, names: bool) -> dict[str, Any]:
     mask: Mask = str if names else partial(without_names, answer.identifiers)
-    shown = (
-        _html(NotebookNode(cell, source=_as_typed(cell, mask))) + outputs_html(cell.outputs, mask)
-        for cell in with_outputs(answer.cells, path)
-    )
+    shown = (typed_html(cell, mask) + outputs_html(cell.outputs, mask) for cell in with_outputs(answer.cells, path))
     notice = answer.shown_grade.notice
     return {"html": "".join(shown), "notice": notice if names else anonymous_notice(notice)}
-
-
-def _as_typed(cell: NotebookNode, mask: Mask) -> str:
-    """Return a cell's source with its HTML tags as text, which could otherwise hide words or imitate the page."""
-    return mask(TAG_START.sub("&lt;", cell.source) if cell.cell_type == "markdown" else cell.source)
 
 
 def _answer_view(course: Course, lab: str, question: Question, answer: Answer, options: PageOptions) -> dict[str, Any]:
@@ -210,10 +198,3 @@ def _source_of(answer: Answer) -> str:
         for entry in answer.last_entries
     ]
     return " and ".join(sources) if sources and answer.is_as_imported else "in formgrader"
-
-
-def _html(cell: NotebookNode) -> str:
-    if cell.cell_type != "markdown":
-        source = unescape(cell.source) if cell.cell_type == "raw" else cell.source  # A raw cell was stored escaped.
-        return f"<pre>{escape(source)}</pre>"
-    return render(cell.source, sanitize_html, cell.get("attachments"))

@@ -8,6 +8,7 @@ While anyone can still submit, so are the reports that would give a hidden test 
 
 import re
 from html import escape
+from math import isclose
 from typing import Any
 
 from nbformat import NotebookNode, v4
@@ -18,18 +19,21 @@ from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.questions import is_autograded, questions_of
 from autograder.grading.gradebook.grader_records import Import, check_comment, imports_of_grades
 from autograder.grading.gradebook.remarks import Remark, read_remarks, standing_remarks, with_remarks
-from autograder.grading.rubrics import fitting_comment, join_comments
-from autograder.notebooks.sanitize import escape_unknown_tags
+from autograder.grading.rubrics import fitting_comment, is_completion, join_comments, missed_items
+from autograder.jobs import score_phrase
+from autograder.notebooks.sanitize import as_typed, escape_unknown_tags
 
 # These would end the block of HTML, or start a formula in it.
 ENTITIES = {ord(character): f"&#{ord(character)};" for character in "\n$\\"}
 HELD_NOTICE = re.compile(r"<p><b>Held for manual review\.([^<]*)</b></p>")
+PROPOSED_SCORE = re.compile(rf" (?:{score_phrase(0)}|{score_phrase(1)}|The test scored) [\d.]+ of [\d.]+\.")
 PROVISIONAL = "This score is not final. Something has changed since it was given, so a grader will review it again."
 HELD_CHECK = "This check is held for manual review."
 WITHHELD = "The result appears here once your grade is final."
 LATER = "The details of this test appear once no one can submit this assignment anymore."
 IS_EARLY, OMITTED = "ds101_is_early", "ds101_omitted"  # whether anyone has time, and the cells that this affects
-IS_HELD, SUBMITTED = "ds101_is_held", "ds101_submitted"  # The resources that are shared with feedback_status.py.
+IS_HELD, IS_EXCUSED, HAS_HELD_CHECK = "ds101_is_held", "ds101_is_excused", "ds101_has_held_check"
+RUBRICS = "ds101_rubrics"  # by cell, or None for a course's own template, which shows only comments and outputs
 REVIEW_STYLE = "padding: .6em; border-left: 4px solid #337ab7; margin-bottom: .6em"
 
 
@@ -45,8 +49,7 @@ class CommentFormatter(NbGraderPreprocessor):
             imports, logged = imports_of_grades(book.db, ids), read_remarks(book.db, ids)
             remarks = {key: standing_remarks(own, imports.get(key, [])) for key, own in logged.items()}
             resources[OMITTED] = self._omit_hidden_tests(nb, grades) if resources[IS_EARLY] else set()
-            _format_cells(nb, grades, imports, remarks, resources[OMITTED], is_held=resources[IS_HELD])
-            resources[SUBMITTED] = submitted.assignment.timestamp
+            _format_cells(nb, grades, imports, remarks, resources)
         return nb, resources
 
     def _omit_hidden_tests(self, notebook: NotebookNode, grades: dict[str, Grade]) -> set[str]:
@@ -73,10 +76,10 @@ def _format_cells(
     grades: dict[str, Grade],
     imports: dict[str, list[Import]],
     remarks: dict[str, list[Remark]],
-    omitted: set[str],
-    *,
-    is_held: bool,
+    resources: Any,
 ) -> None:
+    omitted, rubrics = resources[OMITTED], resources[RUBRICS]
+    resources[HAS_HELD_CHECK] = False
     checks: list[Grade] = []  # those between the current cell and the next answer cell
     for cell in reversed(notebook.cells):
         settings, grade = cell.metadata.get("nbgrader", {}), grades.get(name_of(cell))
@@ -85,14 +88,26 @@ def _format_cells(
         if settings.get("solution") or settings.get("task"):
             if _has_unwanted_reason(name_of(cell), checks, omitted):
                 settings.comment = None
-            _format_comment(settings, grade, own_imports, own_remarks)
+            if resources[IS_HELD] and settings.get("comment"):
+                settings.comment = PROPOSED_SCORE.sub("", settings.comment)  # This ends the reason for a hold.
+            # A rubric gives the answer away, and its marks the score.
+            rubric = [] if resources[IS_EARLY] or resources[IS_HELD] else (rubrics or {}).get(name_of(cell), [])
+            _format_comment(settings, grade, own_imports, own_remarks, rubric)
         elif grade and cell.cell_type == "code":
             checks.append(grade)
-            status = _withhold_report(cell, grade) if is_held else _apply_decision(cell, grade)
+            status = _withhold_report(cell, grade) if resources[IS_HELD] else _apply_decision(cell, grade)
+            resources[HAS_HELD_CHECK] |= bool(grade.needs_manual_grade)
             if grade.name in omitted:
                 status = f"{status} {LATER}".strip()
-            _show_review(cell, status, own_imports, own_remarks)
+            cell.metadata.review = "" if resources[IS_EXCUSED] else status
+            if comment := with_remarks(check_comment(own_imports), own_remarks):
+                cell.metadata.review += _as_plain_text(comment)
+            if cell.metadata.review and rubrics is None:
+                review = f'<div style="{REVIEW_STYLE}">{cell.metadata.review}</div>'
+                cell.outputs.insert(0, v4.new_output("display_data", {"text/html": review}))
         if settings.get("solution"):
+            if cell.cell_type == "markdown":
+                cell.source = as_typed(cell.source)
             checks = []
 
 
@@ -105,24 +120,27 @@ def _has_unwanted_reason(name: str, checks: list[Grade], omitted: set[str]) -> b
     return not any(comment.manual_comment for comment in held[0].notebook.comments if comment.name == name)
 
 
-def _format_comment(settings: NotebookNode, grade: Grade | None, imports: list[Import], remarks: list[Remark]) -> None:
+def _format_comment(
+    settings: NotebookNode, grade: Grade | None, imports: list[Import], remarks: list[Remark], rubric: list[str]
+) -> None:
     comment = with_remarks(settings.get("comment") or "", remarks)
     if grade:
         comment = fitting_comment(comment, grade.manual_score, grade.max_score)
         if grade.manual_score is not None and grade.needs_manual_grade and imports:
             comment = join_comments([PROVISIONAL, comment])
+        if rubric and grade.manual_score is not None and not is_completion(comment):
+            settings.rubric = _marked_rubric(rubric, missed_items(comment, rubric), grade)
+            lines = (line for line in comment.splitlines() if not missed_items(line, rubric))
+            comment = re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip()
     is_from_page = remarks or any(entry.comment for imported in imports for entry in imported.entries)
     convert = _as_plain_text if is_from_page else escape_unknown_tags
     settings.comment = comment and convert(comment)
 
 
-def _show_review(cell: NotebookNode, html: str, imports: list[Import], remarks: list[Remark]) -> None:
-    """Put a check's status and the graders' comments above its report, if there are any."""
-    if comment := with_remarks(check_comment(imports), remarks):
-        html += _as_plain_text(comment)
-    if html:
-        review = f'<div style="{REVIEW_STYLE}">{html}</div>'
-        cell.outputs.insert(0, v4.new_output("display_data", {"text/html": review}))
+def _marked_rubric(rubric: list[str], missed: list[str], grade: Grade) -> list[tuple[str, str]]:
+    """Return each item with its mark. If the grader typed other points, it is unknown which items earned them."""
+    is_exact = isclose(grade.manual_score, grade.max_score * (1 - len(missed) / len(rubric)), abs_tol=0.01)
+    return [(item, "missed" if item in missed else "earned" if is_exact else "unmarked") for item in rubric]
 
 
 def _withhold_report(cell: NotebookNode, grade: Grade) -> str:

@@ -7,12 +7,15 @@ instructor has edited moves to the folder above, so that `nbgrader release_feedb
 
 import shutil
 import warnings
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import chdir
+from functools import cached_property
 from glob import glob
 from pathlib import Path
 from typing import Any
 
+import nbgrader
+from nbconvert.exporters import Exporter, HTMLExporter
 from nbgrader.converters import GenerateFeedback
 from nbgrader.coursedir import CourseDirectory
 from nbgrader.utils import find_all_files
@@ -25,9 +28,16 @@ from autograder.grading.files.folders import TEMPORARY_NAME, FolderError
 from autograder.grading.files.written_files import WrittenFiles
 from autograder.grading.gradebook.database import database_errors
 from autograder.grading.gradebook.identity import open_directory
-from autograder.grading.reports.feedback_comments import IS_EARLY, IS_HELD, OMITTED, CommentFormatter
-from autograder.grading.reports.feedback_status import with_status
-from autograder.grading.submissions.finality import Standing, Term
+from autograder.grading.reports.feedback_comments import (
+    IS_EARLY,
+    IS_EXCUSED,
+    IS_HELD,
+    OMITTED,
+    RUBRICS,
+    CommentFormatter,
+)
+from autograder.grading.reports.feedback_page import LabPages
+from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.remaining_time import remaining_time
 from autograder.grading.submissions.versions import listed
 
@@ -44,19 +54,37 @@ def generate_pages(
         FolderError: A file cannot be read or written.
         GradebookError: The gradebook cannot be read.
     """
-    course, standings, notice = term.course, term.grades(lab), waiting_notice(term, lab)
-    config = Config(course.config)
-    config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
-    directory = CourseDirectory(config=config, log=silent_log)
-    with warnings.catch_warnings(action="ignore"), database_errors(course.db_url):
-        writer = PageWriter(GenerateFeedback(coursedir=directory, config=config, log=silent_log))
+    pages, notice = LabPages(term, lab), waiting_notice(term, lab)
+    with warnings.catch_warnings(action="ignore"), database_errors(term.course.db_url):
+        writer = PageWriter(_converter(term, lab))
+        directory = writer.directory
         # nbgrader's own search treats folder names as glob patterns, and so misses `ada [she]`.
         for source in sorted(map(Path, glob(directory.format_path(directory.autograded_directory, "*", lab)))):
             if not only or source.parent.name in only:
-                writer.write(source, standings.get(source.parent.name, Standing(is_final=False)), is_early=bool(notice))
+                writer.write(source, pages, is_early=bool(notice))
     if writer.incomplete_labs:
         report(notice)
     return writer.pages, writer.errors
+
+
+def group_pages(term: Term, lab: str, groups: Iterable[Sequence[str]]) -> dict[Path, bytes]:
+    """Return the pages that the LMS shows to a whole group, by the path of the first member's own page."""
+    course, shared = term.course, {}
+    pages, is_early = LabPages(term, lab), bool(waiting_notice(term, lab))
+    with warnings.catch_warnings(action="ignore"), database_errors(course.db_url), chdir(course.root):
+        writer = PageWriter(_converter(term, lab))
+        for members in groups:
+            readers = sorted(members, key=pages.excused.__contains__)  # One member's status is not the group's.
+            for notebook in (course.folder("autograded") / readers[0] / lab).glob("[!.]*.ipynb"):
+                for name, content in writer.render(notebook, pages, readers, is_early=is_early).items():
+                    shared[course.folder("feedback") / members[0] / lab / name] = content
+    return shared
+
+
+def _converter(term: Term, lab: str) -> GenerateFeedback:
+    config = Config(term.course.config)
+    config.merge(Config({"CourseDirectory": {"assignment_id": lab}}))
+    return GenerateFeedback(coursedir=CourseDirectory(config=config, log=silent_log), config=config, log=silent_log)
 
 
 def waiting_notice(term: Term, lab: str) -> str:
@@ -86,15 +114,40 @@ class PageWriter:
         self.pages: set[Path] = set()
         self.errors: dict[str, str] = {}
         self.incomplete_labs: set[str] = set()
-        self._converter, self._directory = converter, converter.coursedir
+        self._converter, self.directory = converter, converter.coursedir
         # A course's directory_structure can put the feedback below other folders.
-        every_page = Path(self._directory.format_path(self._directory.feedback_directory, "*", "*"))
+        every_page = Path(self.directory.format_path(self.directory.feedback_directory, "*", "*"))
         self._written = WrittenFiles(next(folder for folder in every_page.parents if "*" not in str(folder)))
+        # This exporter only runs the preprocessors.
+        self._preparer = Exporter(parent=converter, config=converter.config, optimistic_validation=True)
         self._exporter = converter.exporter_class(parent=converter, config=converter.config)
         for preprocessor in (*converter.preprocessors, CommentFormatter):
+            self._preparer.register_preprocessor(preprocessor)
             self._exporter.register_preprocessor(preprocessor)
 
-    def write(self, source: Path, standing: Standing, *, is_early: bool) -> None:
+    @cached_property
+    def _has_own_template(self) -> bool:
+        if type(self._exporter) is not HTMLExporter:
+            return True
+        return not Path(self._exporter.template.filename).is_relative_to(Path(nbgrader.__file__).parent)
+
+    def render(self, notebook: Path, pages: LabPages, readers: Sequence[str], *, is_early: bool) -> dict[str, bytes]:
+        """Return the files for a graded notebook. A course's own template is used only if scores may be shown."""
+        resources = self._converter.init_single_notebook_resources(str(notebook))
+        resources[IS_HELD], resources[IS_EARLY] = not pages.shows_score(readers[0]), is_early
+        resources[IS_EXCUSED] = readers[0] in pages.excused
+        if self._has_own_template and not resources[IS_HELD]:
+            page, resources = self._exporter.from_filename(str(notebook), resources | {RUBRICS: None})
+        else:
+            resources[RUBRICS] = pages.rubrics.get(notebook.stem, {})
+            prepared, resources = self._preparer.from_filename(str(notebook), resources)
+            page, resources["output_extension"] = pages.render(prepared, resources, readers), ".html"
+        if resources[OMITTED]:
+            self.incomplete_labs.add(pages.lab)
+        content = page.encode(errors="replace") if isinstance(page, str) else page
+        return {**resources.get("outputs", {}), notebook.stem + resources["output_extension"]: content}
+
+    def write(self, source: Path, pages: LabPages, *, is_early: bool) -> None:
         """Write the feedback for a folder in autograded/. A held grade gets no scores, and a withheld one no page.
 
         A page that `is_early`, because someone can still submit, shows only the points of the hidden tests.
@@ -103,15 +156,18 @@ class PageWriter:
             FolderError: A file cannot be read or written.
         """
         student, lab = source.parts[-2:]
-        if student in self._directory.student_id_exclude.split(","):
+        if student in self.directory.student_id_exclude.split(","):
             return
-        folder = Path(self._directory.format_path(self._directory.feedback_directory, student, lab))
+        standing = pages.standing(student)
+        folder = Path(self.directory.format_path(self.directory.feedback_directory, student, lab))
         notebooks = sorted(source.glob("[!.]*.ipynb"))
         self._converter.notebooks = list(map(str, notebooks))  # The hooks receive these.
         try:
-            with chdir(self._directory.root):
+            with chdir(self.directory.root):
                 self._converter.run_pre_convert_hook()
-                error = "" if standing.is_withheld else self._convert(notebooks, folder, standing, is_early=is_early)
+                error = (
+                    "" if standing.is_withheld else self._convert(notebooks, folder, pages, student, is_early=is_early)
+                )
                 self._remove_outdated_files(folder, notebooks)
                 if error:
                     self.errors[student] = error
@@ -126,21 +182,11 @@ class PageWriter:
                 "Free up disk space or check the permissions, and run the same command again."
             ) from fault
 
-    def _convert(self, notebooks: list[Path], folder: Path, standing: Standing, *, is_early: bool) -> str:
+    def _convert(self, notebooks: list[Path], folder: Path, pages: LabPages, student: str, *, is_early: bool) -> str:
         """Write the pages of a submission, and return the error that prevented this, if there was one."""
         try:
             for notebook in notebooks:
-                resources = self._converter.init_single_notebook_resources(str(notebook))
-                resources[IS_HELD], resources[IS_EARLY] = not standing.is_final, is_early
-                page, resources = self._exporter.from_filename(str(notebook), resources=resources)
-                if resources[OMITTED]:
-                    self.incomplete_labs.add(resources["nbgrader"]["assignment"])
-                if isinstance(page, str):
-                    page = with_status(page, resources, self._converter.config, standing.late_days).encode(
-                        errors="replace"
-                    )
-                files = {**resources.get("outputs", {}), notebook.stem + resources["output_extension"]: page}
-                for name, content in files.items():
+                for name, content in self.render(notebook, pages, [student], is_early=is_early).items():
                     self._write(folder, name, content)
                     self.pages.add(folder / name)
         except OSError, OperationalError:
@@ -163,7 +209,7 @@ class PageWriter:
                 self._written.set_aside(path, folder.parent)
 
     def _copy_other_files(self, source: Path, folder: Path) -> None:
-        for path in map(Path, find_all_files(str(source), [*self._directory.ignore, "*.ipynb"])):
+        for path in map(Path, find_all_files(str(source), [*self.directory.ignore, "*.ipynb"])):
             name = path.relative_to(source)
             if name.parts[0] != HIDDEN_FOLDER and folder / name not in self.pages:
                 self._write(folder, name, path.read_bytes())

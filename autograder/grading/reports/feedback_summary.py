@@ -1,37 +1,19 @@
-"""Name the tasks in the summary of a feedback page, where nbgrader writes only "Test cell" or "Comment"."""
+"""Name the tasks on a feedback page after the notebook's headings."""
 
 import re
 from collections import Counter
 from dataclasses import dataclass
-from html import escape, unescape
-from typing import Any
+from html import unescape
+from itertools import pairwise
 
-from nbconvert.exporters import HTMLExporter
 from nbformat import NotebookNode
 
-SUMMARY = re.compile(r'<div id="toc">.*?</div>', re.DOTALL)
-LINK = re.compile(r'<a href="#(?P<target>[^"]*)">(?P<kind>[^<]*)</a>')
+from autograder.grading.assignments.edits import name_of
+
+LEAD = re.compile(r"^\*\*(\d+\. [^*\n]{1,80}?)\.?\*\*", re.MULTILINE)  # as in "**2. No reply.** Suppose that"
 HEADING = re.compile(r"^(#{1,6})[ \t]+(.{1,200})$", re.MULTILINE)
 NUMBERED = re.compile(r"(task|question|problem|exercise|q)\W*\d", re.IGNORECASE)
 CODE_BLOCK = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
-
-
-class FeedbackExporter(HTMLExporter):
-    """An exporter that changes the summary after rendering, because nbgrader's template has no block for it."""
-
-    def from_notebook_node(  # type: ignore[override]
-        self, nb: NotebookNode, resources: dict[str, Any] | None = None, **kwargs: Any
-    ) -> tuple[str, dict[str, Any]]:
-        titles = task_titles(nb)
-        page, resources = super().from_notebook_node(nb, resources, **kwargs)
-
-        def named_link(link: re.Match[str]) -> str:
-            is_comment = link["kind"] == "Comment"
-            name = link["target"].removeprefix("comment-") if is_comment else link["target"]
-            title = escape(titles.get(name, name))
-            return f'<a href="#{link["target"]}">{"Comment on " if is_comment else ""}{title}</a>'
-
-        return SUMMARY.sub(lambda summary: LINK.sub(named_link, summary[0]), page, count=1), resources
 
 
 @dataclass(frozen=True, eq=False)
@@ -48,15 +30,17 @@ Outline = tuple[Heading, ...]  # the headings of the sections that contain a cel
 def task_titles(notebook: NotebookNode) -> dict[str, str]:
     """Return a title for each of nbgrader's cells, by its ID.
 
-    The title is the heading of the cell's task. The ID is added if several cells with points share that heading.
+    The title is the heading of the cell's task. If several cells with points share it, a bold lead or the ID is added.
     """
     outlines, graded = _outlines(notebook)
     distinguishing = _distinguishing_headings([outlines[name] for name in graded])
     headings = {name: _task_heading(outline, distinguishing) for name, outline in outlines.items()}
     counts = Counter(headings[name] for name in graded)
+    leads = {name_of(cell): LEAD.findall(above.source) for above, cell in pairwise(notebook.cells)}
     titles = {}
     for name, heading in headings.items():
         detail = name.removeprefix(f"{heading.casefold()}-")  # as in reflection-limit, under "Reflection"
+        detail = (leads.get(name) or [detail])[-1].replace("`", "")
         titles[name] = f"{heading}: {detail}" if heading and counts[heading] > 1 else heading or name
     return titles
 

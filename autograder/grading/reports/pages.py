@@ -1,4 +1,4 @@
-"""Helpers for the instructor's HTML pages: render a template, and read a class's graded notebooks."""
+"""Render the templates of the HTML pages."""
 
 from pathlib import Path
 from typing import Any
@@ -7,6 +7,8 @@ from jinja2 import Environment, FileSystemLoader
 
 from autograder.grading.files.folders import replacing
 
+TEMPLATES = Environment(loader=FileSystemLoader(Path(__file__).parent), autoescape=True)
+
 
 def write_page(template: str, path: Path, **values: Any) -> Path:
     """Render a template to `path`, and return the path.
@@ -14,8 +16,7 @@ def write_page(template: str, path: Path, **values: Any) -> Path:
     Raises:
         FolderError: The file cannot be written.
     """
-    environment = Environment(loader=FileSystemLoader(Path(__file__).parent), autoescape=True)
-    page = environment.get_template(template).render(values)
+    page = TEMPLATES.get_template(template).render(values)
     with replacing(path) as temporary:
         temporary.write_text(page, encoding="utf-8", errors="replace")
     return path

@@ -182,7 +182,7 @@ def read_questions(course: Course, lab: str, *, everything: bool = False) -> tup
     all_questions: list[Question] = []
     unreadable: set[str] = set()
     for name, released in derived_notebooks(course, lab).items():
-        questions = dict(_questions(course, lab, name)) | dict(_checks(course, lab, name, released))
+        questions = dict(written_questions(course, lab, name)) | dict(_checks(course, lab, name, released))
         originals = {name_of(cell): cell.source for cell in released.cells}
         all_questions += questions.values()
         answers: dict[tuple[object, str, str], Answer] = {}
@@ -230,7 +230,7 @@ def for_graders(question: Question) -> Question:
 
 
 def _checks(course: Course, lab: str, name: str, released: NotebookNode) -> Iterator[tuple[str, Question]]:
-    """Yield the automatically graded cells of one notebook, like `_questions`."""
+    """Yield the automatically graded cells of one notebook, like `written_questions`."""
     prefix = f"{name}/" if len(course.notebook_names(lab)) > 1 else ""
     named = {name_of(cell): cell for cell in released.cells if name_of(cell)}
     text_above = instructions = nbformat.v4.new_markdown_cell()
@@ -257,7 +257,7 @@ def _checks(course: Course, lab: str, name: str, released: NotebookNode) -> Iter
             yield name_of(cell), question
 
 
-def _questions(course: Course, lab: str, name: str) -> Iterator[tuple[str, Question]]:
+def written_questions(course: Course, lab: str, name: str) -> Iterator[tuple[str, Question]]:
     """Yield the manually graded questions of one notebook without their answers, each with the name of its cell."""
     source = nbformat.read(course.folder("source") / lab / f"{name}.ipynb", as_version=4)
     set_points(source, name, overrides_of(course, lab).cells)

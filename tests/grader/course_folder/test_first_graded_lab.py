@@ -155,7 +155,7 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, w
     assert grades == {"ada": total, "bob": total - lost}
     for student, grade in grades.items():
         page = (course / "feedback" / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
-        assert f"Score: {grade} / " in page
+        assert f"Your grade: {grade:g} of " in page
 
     run(environment, "git init && git add -A", course)
     assert set(environment.run("git", "ls-files", cwd=course).stdout.splitlines()) == INSTRUCTORS_FILES

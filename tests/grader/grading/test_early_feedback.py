@@ -94,7 +94,7 @@ def test_a_release_sends_the_current_grade_and_no_page_of_a_student_without_one(
     press_button(course, "release_feedback", "ben")
     assert released(course) == []
     press_button(course, "release_feedback")
-    assert "Score: 7.2 / 10" in released(course)[0]
+    assert "Your grade: 7.2 of 10" in released(course)[0]
     left_over = course.folder("feedback") / "ben/ps1"
     left_over.mkdir(parents=True)
     for name in ("ps1.html", "timestamp.txt", "submission_secret.txt"):
@@ -102,7 +102,7 @@ def test_a_release_sends_the_current_grade_and_no_page_of_a_student_without_one(
     set_rules(course, PAST, "ps1,ida,2020-10-05,,,,")
     press_button(course, "release_feedback", "*")
     [page] = released(course)
-    assert "Score: 8.0 / 10" in page
+    assert "Your grade: 8 of 10" in page
 
 
 @pytest.mark.parametrize("route", ["feedback", "generate_feedback", "release_feedback"])
@@ -115,7 +115,7 @@ def test_a_hidden_test_shows_only_its_points_until_the_last_extension_ends(cours
     said, page = publish()
     assert "because ben can still submit. Run this command again after 2999-01-01 12:00 UTC" in said
     assert (SECRET in page, PUBLIC in page, page.count(LATER)) == (False, True, 1)
-    assert "Score: 7.2 / 10" in page
+    assert "Your grade: 7.2 of 10" in page
     assert "2999" not in page
     set_rules(course, PAST)
     said, page = publish()

@@ -63,7 +63,7 @@ def delivered(course: Course, system: str, students: Sequence[str] = ()) -> tupl
     if path.exists():
         with ZipFile(path) as archive:
             for name in archive.namelist():
-                (score,) = re.findall(rf"{LAB} \(Score: ([\d.]+)", archive.read(name).decode())
+                (score,) = re.findall(r"Your grade: ([\d.]+)", archive.read(name).decode())
                 scores[address(system, name)] = float(score)
     return scores, "\n".join(outcome)
 

@@ -61,8 +61,9 @@ def test_a_page_says_which_submission_counts_and_why(
     upload(course, 15, 4)
     assert "collected submissions" not in page(course, route)  # The new one has not been graded.
     grade(course)
-    expected = f"number {number} of your 2 collected submissions, from 2020-10-{day} at 09:12 UTC. It counts because it"
-    assert f"{expected} {reason}" in page(course, route)
+    text = page(course, route)
+    assert f"number {number} of your 2 collected submissions. It counts because it {reason}" in text
+    assert f"October {day}, 2020, at 09:12 UTC" in text
 
 
 @pytest.mark.parametrize("route", ["ds101", "formgrader"])
@@ -79,7 +80,7 @@ def test_a_page_with_a_held_check_says_so_and_has_no_points(course: Course, rout
     assert provisional.count("This check is held for manual review.") == 1
     assert "At least one check is held for manual review." in provisional
     assert "It was too slow." in provisional
-    assert not re.search(r"Score:|0 of [48]|who gave", provisional)
+    assert not re.search(r"Your grade:|0 of [48]|who gave", provisional)
     use_formgrader(course, "ida", "check-encode", 1)
     final = page(course, route)
     assert final.count("<p>0 of 8</p>") == 4

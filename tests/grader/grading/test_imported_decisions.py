@@ -150,13 +150,13 @@ def test_a_disputed_check_is_undecided_in_the_table_the_report_and_the_feedback(
     course = graded_course(tmp_path, {"ada": "One"})
     check = first_check(course)
     import_files(course, grade_all(course, QUESTION, 2))
-    assert "Score: 2.0" in feedback_page(course, "ada")
+    assert re.search(r"Your grade:.*>2 of 2<", feedback_page(course, "ada"), re.DOTALL)
     assert not import_files(course, grade_all(course, check, 1), grade_all(course, check, 2, grader="Ben"))[0]
     assert re.search(r"ada +│ +\? │", run(course)[1])
     assert HELD.title in write_report(course, LAB, None).read_text(encoding="utf-8")
     page = (tmp_path / "feedback/ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     assert "not final" in page
-    assert "Score:" not in page
+    assert "Your grade:" not in page
 
 
 def test_a_comment_without_points_decides_nothing_and_lasts_until_it_is_replaced(tmp_path):

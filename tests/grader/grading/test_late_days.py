@@ -243,7 +243,7 @@ def test_no_member_of_a_group_receives_another_ones_balance(course: Course) -> N
     ds101(course.root, "feedback", "ps2", "--format", "canvas", "--output", "pages.zip")
     with ZipFile(course.root / "pages.zip") as archive:
         [shared] = map(archive.read, archive.namelist())
-    assert b"Score: 8" in shared
+    assert b"Your grade: 8 of" in shared
     assert b"late day" not in shared
 
 

@@ -49,7 +49,7 @@ def test_a_manual_zero_replaces_the_automatic_score_in_the_export_and_the_late_p
 
 @pytest.mark.extended
 def test_a_manual_zero_replaces_the_automatic_score_in_the_feedback(course: Course) -> None:
-    assert "(Score: 1.8 / 36.0)" in feedback_page(course, STUDENT)
+    assert "Your grade: 1.8 of 36" in feedback_page(course, STUDENT)
 
 
 def test_a_manual_zero_is_kept_and_flagged_for_review_when_the_automatic_score_changes(course: Course) -> None:

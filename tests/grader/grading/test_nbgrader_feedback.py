@@ -40,8 +40,8 @@ def assert_page_matches_export(course):
     page = (course.folder("feedback") / "ada" / LAB / f"{LAB}.html").read_text(encoding="utf-8")
     (row,) = exported(course)
     assert float(row["lab01_penalty"]) > 0
-    assert float(re.search(r"penalty \(Score: -([\d.]+)", page)[1]) == float(row["lab01_penalty"])
-    assert float(re.search(r"\(Score: ([\d.]+)", page)[1]) == float(row["lab01_final"])
+    assert float(re.search(r"\N{MINUS SIGN}([\d.]+)</td>", page)[1]) == float(row["lab01_penalty"])
+    assert float(re.search(r"Your grade: ([\d.]+)", page)[1]) == float(row["lab01_final"])
 
 
 def test_formgrader_shows_the_current_penalty_and_still_runs_the_instructors_hook(course):

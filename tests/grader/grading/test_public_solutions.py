@@ -63,7 +63,6 @@ def test_the_report_lists_copies_and_the_feedback_names_the_tasks(course: Course
     assert '"name">cyd' not in report
 
     page = feedback_page(course, "cyd")
-    assert '<a href="#check-encode">Task 1 · Encode a message</a> (Score:' in page
-    assert '<a href="#comment-encode">Comment on Task 1 · Encode a message</a>' in page
-    assert '<a href="#reflection-limit">Reflection: limit</a>' in page
+    assert '<a href="#task-check-encode">Task 1 · Encode a message</a>' in page
+    assert '<a href="#task-reflection-limit">Reflection: 3. The size limit</a>' in page
     assert ">Test cell<" not in page
