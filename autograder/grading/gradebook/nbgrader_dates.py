@@ -73,6 +73,7 @@ def _write(session: Session, row: Any, column: str, value: datetime | timedelta 
         if last_written(session, row) != str(value):
             session.flush()
             upsert(session, DUE_DATES, {"id": row.id, "value": str(value)})
+            _written(session)[row.id] = str(value)
 
 
 def _is_edited(session: Session, row: Any, column: str, wanted: datetime | timedelta | None) -> bool:
@@ -85,7 +86,16 @@ def _is_edited(session: Session, row: Any, column: str, wanted: datetime | timed
 
 def last_written(session: Session, row: Any) -> str:
     """Return the due date or extension that ds101 last wrote for an assignment or a submission, as text."""
-    return session.scalar(select(DUE_DATES.c.value).where(DUE_DATES.c.id == row.id)) or str(None)
+    return _written(session).get(row.id) or str(None)
+
+
+def _written(session: Session) -> dict[str, str]:
+    """Return what ds101 last wrote, by ID. It is read once per transaction, and not for each submission."""
+    transaction = session.connection().get_transaction()
+    if session.info.get("dates", (None,))[0] is not transaction:
+        session.info["dates"] = transaction, {row.id: row.value for row in session.execute(select(DUE_DATES))}
+    values: dict[str, str] = session.info["dates"][1]
+    return values
 
 
 def _format(moment: datetime) -> str:

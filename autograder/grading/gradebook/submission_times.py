@@ -24,9 +24,10 @@ def current_time(
     session: Session, submission: SubmittedAssignment, rule: DeadlineRule | None, text: str
 ) -> datetime | None:
     """Return the time that counts for a graded submission whose `timestamp.txt` has this text."""
-    if parse_timestamp(text) == submission.timestamp and first_graded(session, submission) is None:
-        return parse_timestamp(text)
-    return time_under(rule, text)
+    moment, as_utc = time_under(rule, text), parse_timestamp(text)
+    if as_utc != moment and as_utc == submission.timestamp and first_graded(session, submission) is None:
+        return as_utc
+    return moment
 
 
 def first_graded(session: Session, submission: SubmittedAssignment) -> datetime | None:

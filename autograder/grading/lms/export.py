@@ -41,6 +41,7 @@ def export(
     out_of: float | None = None,
     replace: Collection[str] = (),
     output: Path | None = None,
+    term: Term | None = None,
 ) -> str:
     """Return the grades as CSV.
 
@@ -55,6 +56,7 @@ def export(
         out_of: The maximum grade to scale every lab to.
         replace: The students whose grades replace the values that people have entered in the LMS, or "all".
         output: The file that the caller will write, for the commands in the messages.
+        term: The grades of the whole class, if the caller needs them too.
 
     Raises:
         CourseError: The format is unknown, the options contradict each other, or nothing has been graded.
@@ -68,7 +70,7 @@ def export(
     if by_question and (scale or out_of is not None):
         raise CourseError("The points for each question cannot be scaled. Use --by-question on its own.")
     outcome = Outcome() if outcome is None else outcome
-    term = Term(course)
+    term = term or Term(course)
     grades, recorded = current_grades(term, [course.lab(name)] if name else course.labs(), outcome)
     compare_with_last_export(term, list(grades), outcome, for_lms=bool(system))
     with open_directory(course) as directory:
@@ -82,7 +84,7 @@ def export(
             # Blackboard's manual requires quotation marks around every value.
             return format_csv(*FORMATS[system](directory, grades, outcome), quote_all=system == "blackboard")
         table = _with_versions(_full_table(directory, grades, outcome), recorded)
-        table = _with_policy_columns(table, grades, has_late_days=bool(course.late_days))
+        table = _with_policy_columns(table, grades, has_late_days=bool(term.rules.most_late_days))
         if by_question:
             for lab in grades:
                 table = with_questions(table, directory, lab, recorded[lab])
@@ -100,6 +102,7 @@ def current_grades(
     course = term.course
     with open_gradebook(course) as book:
         recorded = {lab: book.graded(lab) for lab in wanted}
+    term.prepare(wanted)
     standings = {lab: term.grades(lab, outcome.problem) for lab in wanted}
     deadlines = {lab: term.deadlines(lab) for lab in wanted}
     with open_directory(course) as directory:

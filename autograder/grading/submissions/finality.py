@@ -8,30 +8,36 @@ from typing import NamedTuple
 from nbgrader.api import Grade, SubmittedAssignment, SubmittedNotebook
 
 from autograder.grading.assignments.edited_sources import unbuilt_edit
-from autograder.grading.assignments.source import open_sources
+from autograder.grading.assignments.source import Source, open_sources
 from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import Gradebook, RecordedSubmission, open_gradebook
 from autograder.grading.gradebook.deadlines import WITHHELD, Account, Deadlines
-from autograder.grading.gradebook.extensions import student_deadlines
+from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.late_penalty import charge, days_late, raw_score, set_penalty
 from autograder.grading.gradebook.nbgrader_penalties import refresh_plugin_penalty
 from autograder.grading.gradebook.nbgrader_scores import submissions_with_grades
 from autograder.grading.gradebook.reviews import reviewed_grades
 from autograder.grading.submissions.group_copies import outdated_copies
-from autograder.grading.submissions.group_grades import share_grades
+from autograder.grading.submissions.group_grades import share_among
 from autograder.grading.submissions.history import read_history
 from autograder.grading.submissions.late_days import (
+    Lateness,
     Usage,
     all_excused,
     doubtful_lateness,
+    everyone,
+    punctual_students,
     spend,
     spending_order,
+    submitters_of,
     unsettled_reason,
     usage_of,
     with_accounts,
+    with_related,
 )
-from autograder.grading.submissions.staleness import stale_students
+from autograder.grading.submissions.remaining_time import remaining_time
+from autograder.grading.submissions.staleness import Causes, Stale, stale_students, stale_warnings, warnings_for
 from autograder.grading.submissions.submission_files import submissions
 from autograder.grading.submissions.time_holds import penalty_holds
 from ds101 import __version__
@@ -49,6 +55,7 @@ class Standing(NamedTuple):
         raw: The points before the penalty, or None if no submission has been graded.
         late_days: The free late days, or None if the course has none.
         is_withheld: Whether the instructor keeps the grade and the feedback from the student, even if they are final.
+        doubts: The parts of the `reason` that no grader can settle, which are all but the held checks.
     """
 
     is_final: bool
@@ -58,6 +65,7 @@ class Standing(NamedTuple):
     maximum: float = 0.0
     late_days: Usage | None = None
     is_withheld: bool = False
+    doubts: tuple[str, ...] = ()
 
     @property
     def final(self) -> float:
@@ -70,99 +78,163 @@ class Standing(NamedTuple):
 
 
 class LabResults(NamedTuple):
-    """Everything that is computed for one lab."""
+    """Everything that is computed for some students in one lab."""
 
+    students: set[str]
     standings: dict[str, Standing]
-    accounts: Mapping[str, Account]  # the free late days that are left after the lab
+    lateness: Lateness
     problems: list[str]  # about each group whose members' grades cannot be made equal
+    stale: list[tuple[Source, Causes]]  # for each notebook, unless the lab cannot be loaded
 
 
 class Term:
-    """The grades of a course at one moment. Each lab is computed once, because later labs depend on its late days.
+    """The grades of a course at one moment, for all students or only for some.
+
+    A grade depends on the student's partners and on the late days that the earlier labs have left. So the earlier labs
+    are computed too, but only for the work that may be late. Results are remembered only for the life of the object.
 
     nbgrader's rows receive the resulting penalties and each group's entries, because its pages show them. No recorded
     fact changes. The methods open the gradebook, so they cannot be called during a transaction.
     """
 
-    def __init__(self, course: Course) -> None:
+    def __init__(self, course: Course, students: Collection[str] = ()) -> None:
         self.course = course
-        with open_gradebook(course) as book:
-            self.rules = student_deadlines(book)
+        wanted = {student.casefold() for student in students}
+        with open_directory(course) as directory:
+            self.rules = matched_deadlines(course, directory.session)
+            self.students = {name for name in everyone(directory) if not wanted or name.casefold() in wanted}
         self._results: dict[str, LabResults] = {}
+        self._deadlines: dict[str, tuple[set[str], Deadlines]] = {}  # with the students whose accounts are exact
 
-    def grades(self, lab: str, report: Callable[[str], object] = lambda _: None) -> dict[str, Standing]:
-        """Return the standing of every student who has a submission, graded or not, and `report` the problems."""
-        results = self._results_of(lab)
+    def grades(
+        self, lab: str, report: Callable[[str], object] = lambda _: None, students: Collection[str] = ()
+    ) -> dict[str, Standing]:
+        """Return the standing of each student who has a submission, graded or not, and `report` the problems.
+
+        The result covers at least the term's students, or else these `students`, and their partners.
+        """
+        if not self._has(lab, wanted := set(students) or self.students):
+            with open_directory(self.course) as directory:
+                self._compute(directory, lab, wanted)
+        results = self._results[lab]
         for problem in results.problems:
             report(problem)
         return results.standings
 
-    def deadlines(self, lab: str) -> Deadlines:
-        """Return the deadlines, with the free late days that the earlier labs have left for this one."""
-        self.rules.rule(lab, "")  # An unclear row is refused even if it concerns no submission.
-        if not self.course.late_days:
-            return self.rules
-        left: Mapping[str, Account] = {}
-        for earlier in takewhile(lambda name: name != lab, spending_order(self.rules)):
-            left = self._results_of(earlier).accounts
-        with open_directory(self.course) as directory:
-            return with_accounts(directory, self.rules, lab, left)
+    def prepare(self, labs: Collection[str]) -> None:
+        """Compute several labs in the order of their deadlines, so that no late work is computed twice."""
+        for lab in spending_order(self.rules) if self.rules.most_late_days else ():
+            if lab in labs:
+                self.grades(lab)
 
-    def _results_of(self, lab: str) -> LabResults:
-        if lab not in self._results:
-            self._results[lab] = _lab_results(self.course, self.deadlines(lab), lab)
+    def deadlines(self, lab: str) -> Deadlines:
+        """Return the deadlines, with the free late days that the earlier labs have left for this one.
+
+        The accounts are exact for the term's students and for all who can still submit. Others may be too generous.
+        """
+        known, deadlines = self._deadlines.get(lab, (set(), None))
+        if deadlines and known >= deadlines.accounts.keys():
+            return deadlines
+        with open_directory(self.course) as directory:
+            deadlines = self._deadlines_for(directory, lab, self.students)
+            unknown = deadlines.accounts.keys() - self.students
+            waiting = unknown and unknown.intersection(remaining_time(directory, deadlines, lab))
+            return self._deadlines_for(directory, lab, self.students | waiting)
+
+    def warnings(self, lab: str, *, about_holds: bool = False) -> list[str]:
+        """Return a lab's `stale_warnings`. Those that a held grade's reason repeats are left out by default."""
+        held = [student for student, standing in self.grades(lab).items() if not standing.is_final]
+        if not (notebooks := self._results[lab].stale):
+            return stale_warnings(self.course, lab)
+        warnings: list[str] = []
+        with open_gradebook(self.course) as book:
+            for source, causes in notebooks:
+                waiting = set() if about_holds else set(held) - set(causes.get(Stale.UPGRADE, ()))
+                warnings += warnings_for(source, book, waiting, causes)
+        return warnings
+
+    def _has(self, lab: str, students: set[str]) -> bool:
+        return lab in self._results and students <= self._results[lab].students
+
+    def _compute(self, directory: Directory, lab: str, students: set[str]) -> LabResults:
+        if not self._has(lab, students):
+            students = with_related(directory, lab, students)
+            self._results[lab] = _lab_results(directory, self._deadlines_for(directory, lab, students), lab, students)
         return self._results[lab]
 
+    def _deadlines_for(self, directory: Directory, lab: str, students: set[str]) -> Deadlines:
+        self.rules.rule(lab, "")  # An unclear row is refused even if it concerns no submission.
+        if not self.rules.most_late_days:
+            return self.rules
+        if lab not in self._deadlines or not students <= self._deadlines[lab][0]:
+            students = with_related(directory, lab, students)
+            earlier = list(takewhile(lambda name: name != lab, spending_order(self.rules)))
+            left = self._left_after(directory, earlier[-1], students) if earlier else {}
+            self._deadlines[lab] = students, with_accounts(directory, self.rules, lab, left)
+        return self._deadlines[lab][1]
 
-def _lab_results(course: Course, deadlines: Deadlines, lab: str) -> LabResults:
-    problems = share_grades(course, lab)
+    def _left_after(self, directory: Directory, lab: str, students: set[str]) -> Mapping[str, Account]:
+        students = with_related(directory, lab, students)
+        deadlines = self._deadlines_for(directory, lab, students)
+        punctual = set() if self._has(lab, students) else punctual_students(directory, deadlines, lab, students)
+        others = (students & submitters_of(directory, lab)) - punctual
+        lateness = self._compute(directory, lab, others).lateness if others else {}
+        directory.session.commit()  # Another command may be waiting for the gradebook.
+        return spend(directory, deadlines, lab, {**dict.fromkeys(punctual, (0,)), **lateness})
+
+
+def _lab_results(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> LabResults:
+    course, problems = directory.course, share_among(directory, lab, students)
+    directory.session.commit()  # The gradebook stays unlocked while the notebooks are read.
     doubts: dict[str, list[str]] = defaultdict(list)
+    notebook_causes: list[tuple[Source, Causes]] = []
     with open_gradebook(course) as book:
-        recorded = book.graded(lab)
-        for student, doubt in _stale_work(book, lab, recorded):
+        recorded = book.graded(lab, students)
+        for student, doubt in _stale_work(book, lab, recorded, notebook_causes):
             doubts[student].append(doubt)
     stale = set(doubts)
-    standings = dict.fromkeys(submissions(course.folder("submitted"), lab, course.labs()), Standing(False, UNGRADED))
+    submitters = students.intersection(submissions(course.folder("submitted"), lab, course.labs()))
+    standings = dict.fromkeys(sorted(submitters), Standing(False, UNGRADED, doubts=(UNGRADED,)))
     unsettled: dict[str, SubmittedAssignment | None] = dict.fromkeys(standings)
     lateness: dict[str, Collection[int]] = {}
-    with open_directory(course) as directory:
-        graded, excused = submissions_with_grades(directory.session, lab), all_excused(directory, deadlines, lab)
-        for student, doubt in penalty_holds(directory, deadlines, lab).items():
-            doubts[student].append(doubt)
-        for student in outdated_copies(directory, lab):
-            doubts[student].append(UNGRADED)
-            stale.add(student)
-        for submission in graded:
-            student, notebooks = submission.student_id, submission.notebooks
-            grades = [grade for notebook in notebooks for grade in notebook.grades]
-            checks = _held_checks(submission, recorded[student]) if student in recorded else []
-            raw, rule = sum(map(raw_score, notebooks)), deadlines.rule(lab, student)
-            days = days_late(rule, submission.timestamp) if rule else 0
-            automatic = [grade for grade in grades if student in recorded and grade.name in recorded[student].grades]
-            is_in_doubt = doubts[student] or _may_switch(course, submission, automatic, checks)
-            if is_in_doubt and (student in stale or not _is_certain_zero(course, submission, raw, grades)):
-                unsettled[student] = None if student in stale else submission
-            else:
-                unsettled.pop(student, None)
-                lateness[student] = _days_that_count(days, raw, grades)
-            if rule and raw > 0 and len({charge(rule, days, each) for each in deadlines.account(student).balances}) > 1:
-                doubts[student].append(unsettled_reason(deadlines, [student]))
-            standings[student] = Standing(
-                is_final=not (doubts[student] or any(grade.needs_manual_grade for grade in grades)),
-                reason=" ".join(dict.fromkeys([*doubts[student], *checks])),
-                raw=raw,
-                penalty=sum(_penalty(directory, deadlines, lab, notebook, excused) for notebook in notebooks),
-                maximum=float(submission.max_score or 0.0),
-            )
-        left = {}
-        if course.late_days:
-            lateness |= doubtful_lateness(directory, deadlines, lab, unsettled)
-            left = spend(directory, deadlines, lab, lateness)
+    graded, excused = submissions_with_grades(directory.session, lab, students), all_excused(directory, deadlines, lab)
+    for student, doubt in penalty_holds(directory, deadlines, lab, students).items():
+        doubts[student].append(doubt)
+    for student in outdated_copies(directory, lab, students):
+        doubts[student].append(UNGRADED)
+        stale.add(student)
+    for submission in graded:
+        student, notebooks = submission.student_id, submission.notebooks
+        grades = [grade for notebook in notebooks for grade in notebook.grades]
+        checks = _held_checks(submission, recorded[student]) if student in recorded else []
+        raw, rule = sum(map(raw_score, notebooks)), deadlines.rule(lab, student)
+        days = days_late(rule, submission.timestamp) if rule else 0
+        automatic = [grade for grade in grades if student in recorded and grade.name in recorded[student].grades]
+        is_in_doubt = doubts[student] or _may_switch(course, submission, automatic, checks)
+        if is_in_doubt and (student in stale or not _is_certain_zero(course, submission, raw, grades)):
+            unsettled[student] = None if student in stale else submission
+        else:
+            unsettled.pop(student, None)
+            lateness[student] = _days_that_count(days, raw, grades)
+        if rule and raw > 0 and len({charge(rule, days, each) for each in deadlines.account(student).balances}) > 1:
+            doubts[student].append(unsettled_reason(deadlines, [student]))
+        standings[student] = Standing(
+            is_final=not (doubts[student] or any(grade.needs_manual_grade for grade in grades)),
+            reason=" ".join(dict.fromkeys([*doubts[student], *checks])),
+            raw=raw,
+            penalty=sum(_penalty(directory, deadlines, lab, notebook, excused) for notebook in notebooks),
+            maximum=float(submission.assignment.max_score or 0.0),
+            doubts=tuple(dict.fromkeys(doubts[student])),
+        )
+    left = {}
+    if deadlines.most_late_days:
+        lateness |= doubtful_lateness(directory, deadlines, lab, unsettled)
+        left = spend(directory, deadlines, lab, lateness)
     withheld = deadlines.students_with(WITHHELD, lab)
     for student, standing in standings.items():
         usage = usage_of(deadlines, lab, student, lateness.get(student, {0}), left[student]) if left else None
         standings[student] = standing._replace(late_days=usage, is_withheld=student in withheld)
-    return LabResults(standings, left, problems)
+    return LabResults(students, standings, lateness, problems, notebook_causes)
 
 
 def _may_switch(course: Course, submission: SubmittedAssignment, checks: list[Grade], held_checks: list[str]) -> bool:
@@ -201,8 +273,10 @@ def _penalty(
     return notebook.late_submission_penalty or 0.0
 
 
-def _stale_work(book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmission]) -> Iterator[tuple[str, str]]:
-    """Yield each student whose grade is not for the current submission and the instructor's current tests, and why."""
+def _stale_work(
+    book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmission], notebook_causes: list[tuple[Source, Causes]]
+) -> Iterator[tuple[str, str]]:
+    """Yield each student whose grade is not for the current submission and tests, and why. Fill `notebook_causes`."""
     course = book.course
     ungraded = {student for student, result in recorded.items() if not result.digest}
     yield from ((student, UNGRADED) for student in ungraded)
@@ -212,13 +286,16 @@ def _stale_work(book: Gradebook, lab: str, recorded: Mapping[str, RecordedSubmis
     try:
         with open_sources(course, lab) as sources:
             for source in sources:
-                yield from ((student, UNGRADED) for student in recorded.keys() - book.graded(source.key).keys())
-                for cause, students in stale_students(source, book).items():
+                graded = recorded if source.key == lab else book.graded(source.key, list(recorded))
+                yield from ((student, UNGRADED) for student in recorded.keys() - graded.keys())
+                notebook_causes.append((source, causes := stale_students(source, book, graded)))
+                for cause, students in causes.items():
                     if cause.holds:
                         reason = f"The grade is stale: {cause.advice(source)}"
                         yield from ((student, reason) for student in students if student not in ungraded)
     except CourseError as error:
         problem = str(error)
+        notebook_causes.clear()
     if problem:
         reason = f"The lab has changed since grading. {problem} Then run `ds101 grade {short_name(lab)}`."
         for student, result in recorded.items():

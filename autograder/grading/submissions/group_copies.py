@@ -5,7 +5,7 @@ with its digest. A copy is replaced when its source changes, and stops being a c
 """
 
 import shutil
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from msgspec.structs import replace
 from sqlalchemy import select
@@ -69,13 +69,13 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
         copy_submission(course, lab, source, student)
 
 
-def outdated_copies(directory: Directory, lab: str) -> Iterator[str]:
-    """Yield the students whose copy is of a submission that has changed since, as after `nbgrader collect`."""
+def outdated_copies(directory: Directory, lab: str, students: Container[str]) -> Iterator[str]:
+    """Yield the `students` whose copy is of a submission that has changed since, as after `nbgrader collect`."""
     course = directory.course
     copies = {copy.student: copy.digest for copy in directory.session.scalars(select(GroupCopy).filter_by(lab=lab))}
     for members in (directory.declared_groups(lab) or {}).values() if copies else ():
         authors = [member for member in members if member not in copies]
-        for student in (member for member in members if member in copies):
+        for student in (member for member in members if member in copies and member in students):
             sources = [author for author in authors if copies[student] in _digests(directory, lab, author)]
             if all(course.counts_best and _missing_versions(course, lab, source, student) for source in sources):
                 yield student

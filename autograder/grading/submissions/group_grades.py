@@ -6,7 +6,7 @@ stored, as in a three-way merge, so that a correction can be made on any member'
 
 import json
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 
 from nbgrader.api import Comment, Grade
 from sqlalchemy.orm import Session
@@ -14,9 +14,9 @@ from sqlalchemy.orm import Session
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import read_results
 from autograder.grading.gradebook.groups import partners_in
-from autograder.grading.gradebook.identity import SharedEntry, open_directory
+from autograder.grading.gradebook.identity import Directory, SharedEntry, open_directory
 from autograder.grading.gradebook.judgments import share_stored, shown_digests
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.gradebook.nbgrader_scores import submissions_with_grades
 from autograder.grading.submissions.history import read_history
 
 EMPTY = "null"
@@ -27,40 +27,46 @@ def share_grades(course: Course, lab: str) -> list[str]:
 
     Only members whose graded files are identical share their entries. Contradictory grades are held for review.
     """
-    problems = []
     with open_directory(course) as directory:
-        session, partners = directory.session, partners_in(directory, lab)
-        results = read_results(session.connection(), lab) if partners else {}
-        digests = {name: result.digest for name, result in results.items() if result.digest and name in partners}
-        # A new upload clears the digest, but the entries for the graded work must be shared before it is replaced.
-        works = shown_digests(session, lab) | digests if partners else {}
-        entries: dict[tuple[tuple[str, ...], str, str, str], dict[str, Grade | Comment]] = defaultdict(dict)
-        for submission in submissions_of(session, lab):
-            student = submission.student_id
-            if student not in partners or not works.get(student):
-                continue
-            for notebook in submission.notebooks:
-                prefix = f"{notebook.name}/" if len(submission.notebooks) > 1 else ""
-                for row in (*notebook.grades, *notebook.comments):
-                    kind = "grades" if isinstance(row, Grade) else "comments"
-                    entries[partners[student], works[student], kind, prefix + row.cell.name][student] = row
-        for (_, _, kind, cell), rows in entries.items():
-            if kind == "grades":
-                share_stored(session, list(rows.values()))
-            if len(rows) > 1 and not _merge(session, rows):
-                problems.append(
-                    f"{lab}: {', '.join(rows)} are a group, but have different {kind} for {cell}. "
-                    f"Enter the one that should count on the page of `ds101 answers {lab} --student NAME`, and import "
-                    "that file with --overwrite. You can also enter it for any member in formgrader."
-                )
-        for members in sorted(set(partners.values())):
-            # An upload can be past the cutoff for only some members, whose earlier version then counts.
-            compared = [name for name in members if course.counts_best or not read_history(course, name, lab).counted]
-            if len({digests[member] for member in compared if member in digests}) > 1:
-                problems.append(
-                    f"{lab}: {', '.join(members)} are a group, but were graded on different files. "
-                    f"Run `ds101 grade {lab}` to see how to choose one submission."
-                )
+        return share_among(directory, lab, directory.students)
+
+
+def share_among(directory: Directory, lab: str, students: Container[str]) -> list[str]:
+    """Do what `share_grades` does for some students, who must include their partners."""
+    problems = []
+    course, session = directory.course, directory.session
+    partners = {name: group for name, group in partners_in(directory, lab).items() if name in students}
+    results = read_results(session.connection(), lab, list(partners)) if partners else {}
+    digests = {name: result.digest for name, result in results.items() if result.digest}
+    # A new upload clears the digest, but the entries for the graded work must be shared before it is replaced.
+    works = shown_digests(session, lab) | digests if partners else {}
+    entries: dict[tuple[tuple[str, ...], str, str, str], dict[str, Grade | Comment]] = defaultdict(dict)
+    for submission in submissions_with_grades(session, lab, list(partners)):
+        student = submission.student_id
+        if not works.get(student):
+            continue
+        for notebook in submission.notebooks:
+            prefix = f"{notebook.name}/" if len(submission.notebooks) > 1 else ""
+            for row in (*notebook.grades, *notebook.comments):
+                kind = "grades" if isinstance(row, Grade) else "comments"
+                entries[partners[student], works[student], kind, prefix + row.cell.name][student] = row
+    for (_, _, kind, cell), rows in entries.items():
+        if kind == "grades":
+            share_stored(session, list(rows.values()))
+        if len(rows) > 1 and not _merge(session, rows):
+            problems.append(
+                f"{lab}: {', '.join(rows)} are a group, but have different {kind} for {cell}. "
+                f"Enter the one that should count on the page of `ds101 answers {lab} --student NAME`, and import "
+                "that file with --overwrite. You can also enter it for any member in formgrader."
+            )
+    for members in sorted(set(partners.values())):
+        # An upload can be past the cutoff for only some members, whose earlier version then counts.
+        compared = [name for name in members if course.counts_best or not read_history(course, name, lab).counted]
+        if len({digests[member] for member in compared if member in digests}) > 1:
+            problems.append(
+                f"{lab}: {', '.join(members)} are a group, but were graded on different files. "
+                f"Run `ds101 grade {lab}` to see how to choose one submission."
+            )
     return problems
 
 

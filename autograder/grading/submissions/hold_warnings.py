@@ -24,7 +24,7 @@ def hold_warnings(course: Course, lab: str = "") -> list[str]:
     for name in [lab] if lab else course.labs():
         deadlines = term.deadlines(name)
         with open_directory(course) as directory:
-            for student, reason in doubtful_times(directory, deadlines, name).items():
+            for student, reason in doubtful_times(directory, deadlines, name, term.students).items():
                 held[name, for_any_student(reason, student)].append(student)
             if course.counts_best and (students := list(_without_earlier_attempts(directory, name))):
                 warnings.append(

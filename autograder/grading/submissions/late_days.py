@@ -13,7 +13,7 @@ from nbgrader.api import SubmittedAssignment
 from autograder.grading.course import short_name
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import EXCUSED, Account, Deadlines
-from autograder.grading.gradebook.groups import partners_in
+from autograder.grading.gradebook.groups import partners_in, with_partners
 from autograder.grading.gradebook.identity import Directory
 from autograder.grading.gradebook.late_penalty import charge, days_late
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
@@ -99,10 +99,16 @@ def spend(directory: Directory, deadlines: Deadlines, lab: str, lateness: Latene
 
 def usage_of(deadlines: Deadlines, lab: str, student: str, lateness: Collection[int], after: Account) -> Usage:
     """Return what is known about the free late days of one submission."""
-    rule, (balances, _, group) = deadlines.rule(lab, student), deadlines.account(student)
+    rule, balances = deadlines.rule(lab, student), deadlines.account(student).balances
     spent = {charge(rule, days, balance).days if rule else 0 for days in lateness for balance in balances}
     used, left = (min(numbers) if len(numbers) == 1 else None for numbers in (spent, after.balances))
-    return Usage([min(deadlines.account(member).balances) for member in sorted({student, *group})], used, left)
+    return Usage(available_days(deadlines, student), used, left)
+
+
+def available_days(deadlines: Deadlines, student: str) -> list[int]:
+    """Return the fewest days that may be left to each member of a student's group, if the course has any."""
+    members = sorted({student, *deadlines.account(student).group}) if deadlines.most_late_days else []
+    return [min(deadlines.account(member).balances) for member in members]
 
 
 def doubtful_lateness(
@@ -122,6 +128,28 @@ def doubtful_lateness(
             # Later work spends no more days than work that is late by exactly the most that the lab can use.
             ranges[student] = range(min(max(days_late(rule, time) for time in times), rule.max_late_days) + 1)
     return ranges
+
+
+def punctual_students(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> set[str]:
+    """Return those whose work spends no days whatever holds it, so that later labs do not need its grade."""
+    times = {row.student_id: row.timestamp for row in submissions_of(directory.session, lab)}
+    rules = {student: deadlines.rule(lab, student) for student in students & times.keys()}
+    on_time = {student for student, rule in rules.items() if not (rule and days_late(rule, times[student]))}
+    ranges = doubtful_lateness(directory, deadlines, lab, dict.fromkeys(on_time))
+    return on_time - {student for student, days in ranges.items() if max(days)}
+
+
+def with_related(directory: Directory, lab: str, students: set[str]) -> set[str]:
+    """Return these students and everyone on whom their grades in a lab, or the days left after it, may depend."""
+    if placeholders := _unidentified(directory, lab):
+        students = students | placeholders | (everyone(directory) - submitters_of(directory, lab))
+    return with_partners(students, partners_in(directory, lab))
+
+
+def everyone(directory: Directory) -> set[str]:
+    """Return the students who have a row, a folder or an upload."""
+    folders = (folder.name for folder in directory.course.folder("submitted").glob("[!.]*"))
+    return {*directory.students, *folders, *(owner for upload in directory.uploads for owner in upload.owners)}
 
 
 def unsettled_reason(deadlines: Deadlines, students: Iterable[str]) -> str:

@@ -27,14 +27,14 @@ from autograder.grading.submissions.submission_files import TIMESTAMP, read_subm
 from autograder.grading.submissions.time_record import TimeRecord, is_overridden, read_record, stated_time
 
 
-def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
-    """Return the reason for each of a lab's grades that is held because of its time or its version, by student."""
+def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> dict[str, str]:
+    """Return the reason for each of these students' grades that is held because of its time or its version."""
     changes = defaultdict(list)
     for change in pending_changes(directory, deadlines, lab):
         changes[change.student].append(change)
     doubts = all_late_holds(directory, deadlines, lab)
     unshared = {student for time in unshared_times(directory, lab) for student in time.outdated.values()}
-    for submission in submissions_of(directory.session, lab):
+    for submission in submissions_of(directory.session, lab, students):
         time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
         if submission.student_id in unshared:
             time_doubt = f"The group's submission time has changed. Run `ds101 grade {short_name(lab)}`."
@@ -43,10 +43,10 @@ def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str) -> dict
     return doubts
 
 
-def penalty_holds(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
-    """Return the reason for each of a lab's grades that cannot be final until its penalty is settled, by student."""
-    holds, times = {}, doubtful_times(directory, deadlines, lab)
-    for submission in submissions_of(directory.session, lab):
+def penalty_holds(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> dict[str, str]:
+    """Return the reason for each of these students' grades that cannot be final until its penalty is settled."""
+    holds, times = {}, doubtful_times(directory, deadlines, lab, students)
+    for submission in submissions_of(directory.session, lab, students):
         student = submission.student_id
         if reasons := list(filter(None, [times.get(student), *_extension_doubts(deadlines, submission)])):
             holds[student] = " ".join(reasons)
