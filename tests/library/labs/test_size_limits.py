@@ -2,6 +2,8 @@
 
 import logging
 from functools import partial
+from operator import imul, mul
+from sys import getsizeof
 
 import pytest
 
@@ -13,7 +15,7 @@ from ds101.labs import check_exercise
 from ds101.labs.functions.isolated_call import STARTUP_TIMEOUT, IsolatedWorker
 from ds101.labs.stages.limits.event_limits import LabSimulation
 from ds101.model.mode import CHECK_MODE, LAB_MODE
-from ds101.model.size_limits import MAX_ENCODED_BYTES, MAX_NODE_BYTES, size_of
+from ds101.model.size_limits import MAX_ENCODED_BYTES, MAX_FORESEEN_BYTES, MAX_NODE_BYTES, size_of
 from ds101.world.watchdog import MAX_RUNNING_BYTES
 
 DOUBLINGS = 24  # A list of this many doublings takes 134 MB.
@@ -115,6 +117,26 @@ def test_a_worker_that_grows_is_stopped():
 def test_an_exercise_names_the_attribute(capsys):
     check_exercise(node_with(SLIPS["self.text"]), lambda answer: simulate(partial(Simulation, answer, n=1), grow))
     assert "`self.text`" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("multiply", "factor"), [(mul, 8), (mul, 32), (mul, 100), (mul, 1_000), (imul, 32)])
+def test_an_attribute_that_multiplies_is_stopped_before_it_fills_the_memory(multiply, factor):
+    def slip(node):
+        assert getsizeof(node.items) * factor <= MAX_FORESEEN_BYTES
+        node.items = multiply(node.items, factor)
+
+    with pytest.raises(NodeError) as raised, LAB_MODE.applied(), Simulation(node_with(slip), n=1) as world:
+        grow(world)
+    assert_names(raised.value.crash, "self.items")
+
+
+def test_an_attribute_may_jump_to_any_size_within_the_limit():
+    def jump(node):
+        for length in (100_000, 200_000, 25_000_000, 10, 25_000_000):
+            node.text = "x" * length
+
+    with LAB_MODE.applied(), Simulation(node_with(jump), n=1) as world:
+        assert world.call("n1", Grow()) == Done()
 
 
 def test_the_library_has_no_limit():
