@@ -73,7 +73,7 @@ def losses_by_question(questions: Iterable[Question]) -> Iterator[Losses]:
 def _was_read(grade: StoredGrade, question: Question) -> bool:
     # A grader who changes completion credit in formgrader may leave its comment behind.
     is_credited = is_completion(grade.comment) and grade.points == question.points
-    return grade.points is not None and not grade.needs_review and not is_credited
+    return grade.was_run and grade.points is not None and not grade.needs_review and not is_credited
 
 
 def _ranked(name: str, total: int, groups: Mapping[Cause, list[str]]) -> Losses:

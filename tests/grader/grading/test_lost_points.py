@@ -76,3 +76,19 @@ def test_the_report_counts_only_what_graders_decided_about_the_current_submissio
     rows = write_report(course, "lab01", None).read_text(encoding="utf-8").split("</tr>")
     assert ">ada, cyd, resubmitted<" in next(row for row in rows if step in row)
     assert ">1 of 2<" in next(row for row in rows if item in row)
+
+
+def test_a_notebook_that_did_not_run_is_counted_apart_even_if_no_other_ran(tmp_path):
+    course = make_course(tmp_path / "course")
+    submit(course, "ada")
+    (course.folder("submitted") / "ada" / LAB / f"{LAB}.ipynb").write_text("{", encoding="utf-8")
+    run(course)
+    with Gradebook(course.db_url) as book:
+        for row in book.find_submission_notebook(LAB, LAB, "ada").grades:
+            row.manual_score, row.needs_manual_grade = 0, False
+        book.db.commit()
+    page = write_report(course, "lab01", None).read_text(encoding="utf-8")
+    assert "Notebooks that did not run: 1 (ada)" in page
+    assert "No answers have been read" in page
+    assert "Lost points without" not in page
+    assert "Hardest properties" not in page
