@@ -26,7 +26,7 @@ from autograder.grading.course import Course, CourseError, open_course
 from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook import database as gradebook
 from autograder.grading.gradebook.database import GradebookError
-from autograder.grading.locking import LOCK
+from autograder.grading.locking import LOCK, lock_course
 from autograder.grading.submissions.submission_files import read_submission
 from autograder.jobs import Job, Result
 
@@ -287,9 +287,18 @@ def test_a_full_disk_while_updating_the_gradebook_gives_a_one_line_error(
 def test_a_second_concurrent_run_is_refused(course: Course) -> None:
     with (course.root / LOCK).open("w", encoding="utf-8") as other:
         fcntl.flock(other, fcntl.LOCK_EX)
-        with pytest.raises(CourseError, match="Another run of ds101 grade, collect or students is active"):
+        with pytest.raises(CourseError, match="Another ds101 command is running"):
             run(course)
     assert run(course)[0]
+
+
+def test_a_refusal_names_the_command_that_holds_the_lock(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
+    for command in ("zero-missing", "import-grades"):
+        monkeypatch.setattr("sys.argv", ["ds101", command, "lab01"])
+        with lock_course(course):
+            for _ in range(2):  # A refused command must leave the name in place.
+                with pytest.raises(CourseError, match=rf"^`ds101 {command}` \(process \d+\) is running"):
+                    run(course)
 
 
 def test_an_interrupt_prints_one_line_and_the_next_run_resumes(
