@@ -348,7 +348,7 @@ def graders_file(address: Path, target: Path) -> None:
         page.keyboard.type(f"{GRADER}\n{GRADERS_POINTS}")
         page.keyboard.press("Tab")
         page.keyboard.insert_text(GRADERS_COMMENT)
-        page.keyboard.press("Enter")
+        page.keyboard.press("Control+Enter")
         with page.expect_download() as download:
             page.keyboard.press("Control+s")
         download.value.save_as(target)
