@@ -12,6 +12,7 @@ from typing import Any
 
 from ds101.errors import Mistake
 from ds101.labs.saved_files import FOLDER
+from ds101.output.console import shell_command
 
 # After a stash or a rebase, the student's side of a conflict comes last, and Git calls it "theirs".
 OWN_SIDE_LAST = re.compile(rb"\n>{7} (Stashed changes|\w+ \()")
@@ -53,9 +54,10 @@ def damage_report(path: Path, problem: str) -> str:
     if not copies:
         return f"{path} {problem} No intact backup of it was found. {START_OVER if is_notebook else USE_NOTEBOOK}"
     saved_at, copy = max(copies)
+    restore = shell_command(["cp", str(copy), str(path)])
     return (
         f"{path} {problem} Its newest intact copy is from {time.strftime('%Y-%m-%d %H:%M', time.localtime(saved_at))}. "
-        f'To use that, change the damaged file\'s extension to .txt, and run `cp "{copy}" "{path}"`.'
+        f"To use that, change the damaged file's extension to .txt, and run `{restore}`."
     ) + ("" if is_notebook else " Then check with --force.")
 
 
@@ -65,7 +67,8 @@ def _decode(data: bytes, path: Path) -> Any:
         raise ValueError("is empty, apart from zero bytes.")
     if b"\n<<<<<<< " in b"\n" + data:  # The marker may be on the first line.
         side = "theirs" if OWN_SIDE_LAST.search(data) else "ours"
-        restore = f'`git checkout --{side} "{path.name}"` and `git add "{path.name}"`'
+        name = shell_command([path.name])
+        restore = f"`git checkout --{side} {name}` and `git add {name}`"
         raise ValueError(f"has Git's conflict markers. To get your version back from Git, run {restore} in its folder.")
     try:
         if path.suffix.lower() != ".ipynb":

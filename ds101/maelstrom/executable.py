@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ds101.errors import Mistake
+from ds101.output.console import shell_command
 
 Command = str | os.PathLike[str] | Sequence[str | os.PathLike[str]]
 
@@ -38,7 +39,7 @@ def resolve_command(command: Command) -> tuple[str, ...]:
     if sys.platform == "win32":  # Windows ignores the #! line.
         return (*([sys.executable] if path.suffix == ".py" else []), str(path), *arguments)
     if not os.access(path, os.X_OK):
-        raise Mistake(f"{path} is not executable. Run: chmod +x {path}")
+        raise Mistake(f"{path} is not executable. Run: {shell_command(['chmod', '+x', str(path)])}")
     if os.access(path, os.R_OK):
         _check_interpreter(path)
     return (str(path), *arguments)

@@ -21,6 +21,7 @@ from ds101.errors import LaunchError
 from ds101.introspection.code_transfer import pickle_call
 from ds101.model.crashes import node_error
 from ds101.output.capture import current_sink
+from ds101.output.console import shell_command
 from ds101.processes import output
 from ds101.processes.authentication import accept_authenticated, new_key
 from ds101.processes.descendants import Descendants
@@ -189,7 +190,8 @@ class Launcher:
             return connection
         raise LaunchError(
             "The supervisor process did not start. "
-            f"To see why, run: {sys.executable} -m ds101.processes.supervisor_main 0 0 < {os.devnull}"
+            f"To see why, run: {shell_command([sys.executable])} "
+            f"-m ds101.processes.supervisor_main 0 0 < {os.devnull}"
         )
 
     def _is_starting(self) -> bool:

@@ -4,6 +4,7 @@ A table has only rows that the LMS can identify, and no empty grade, which would
 the grade from an imported gradebook would not be safe either, because it may have changed in the LMS since.
 """
 
+import shlex
 from collections import Counter
 from collections.abc import Callable, Container, Mapping
 from typing import NamedTuple
@@ -304,7 +305,7 @@ def _report(
                 elif needs_listing:
                     reason = (
                         "is not matched to the class list. Import the list with `ds101 students`, or run "
-                        f"`ds101 collect {short_name(lab)} --match {upload.number}=STUDENT`"
+                        f"`ds101 collect {short_name(lab)} --match {shlex.quote(upload.number)}=STUDENT`"
                     )
             outcome.problem(f"Left out of {lab}: {student_id} {reason}.")
         for reason, student_ids in held.items():

@@ -4,9 +4,10 @@ Everything here comes from the gradebook, so it also works for a lab that no lon
 """
 
 from collections.abc import Mapping
+from shlex import quote
 
 from autograder.grading.assignments.fingerprints import BUILT_IN_PREFIX
-from autograder.grading.course import short_name
+from autograder.grading.course import lab_argument
 from autograder.grading.gradebook.database import LAST_EDITION, RecordedGrade, RecordedSubmission
 from autograder.grading.submissions.versions import listed, versions_of
 from ds101.labs.checks_version import LAST_STRICTER_RELEASE, checks_version, last_stricter_version, release_number
@@ -48,7 +49,7 @@ def has_other_version(lab: str, recorded: RecordedSubmission) -> bool:
 
 def waiting_message(lab: str, students: list[str]) -> str:
     """Return the message about submissions that are not graded until the instructor has chosen the checks."""
-    return WAITING.format(students=listed(students), lab=lab, name=short_name(lab), first=students[0])
+    return WAITING.format(students=listed(students), lab=lab, name=lab_argument(lab), first=quote(students[0]))
 
 
 def _is_older(lab: str, grade: RecordedGrade) -> bool:

@@ -1,7 +1,9 @@
 """`ds101 check`, `ds101 progress` and the home page give the same cause and remedy for a damaged file."""
 
 import html
+import os
 import re
+import shlex
 import shutil
 import subprocess
 from pathlib import Path
@@ -9,6 +11,7 @@ from pathlib import Path
 import pytest
 from paths import ROOT
 
+from ds101.checking.damaged_files import damage_report
 from ds101.checking.editing.linked_file import create_starter
 from ds101.checking.loading.linked_solution import prepare
 from ds101.checking.loading.source_cells import read_cells
@@ -57,7 +60,7 @@ def report(capsys):
 
 
 def copy_in(message):
-    return Path(re.search(r'`cp "(.*?)"', message)[1])
+    return Path(shlex.split(re.search(r"`cp (.*?)`", message)[1], posix=os.name != "nt")[0].strip('"'))
 
 
 @pytest.mark.parametrize(("cause", "damage"), [*DAMAGE, ("not a valid Jupyter", lambda data: b'{"cells": []}')])
@@ -137,3 +140,12 @@ def test_the_advice_after_a_conflict_restores_the_students_side(notebook, capsys
     git(*update)
     git(*(command.replace('"', "") for command in re.findall(r"`git (.*?)`", report(capsys))))
     assert any("my_answer" in cell.source for cell in check())
+
+
+@pytest.mark.skipif(os.name == "nt", reason="The test needs a POSIX shell.")
+def test_the_suggested_copy_works_in_a_folder_whose_name_a_shell_would_expand(tmp_path):
+    path = tmp_path / "$tudies" / "ada's lab.py"
+    path.parent.mkdir()
+    path.with_stem("ada's lab-copy").write_text("answer = 42\n", encoding="utf-8")
+    subprocess.run(re.search(r"`(cp .*?)`", damage_report(path, "is damaged."))[1], shell=True, check=True)
+    assert path.read_text(encoding="utf-8") == "answer = 42\n"
