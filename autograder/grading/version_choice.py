@@ -11,7 +11,7 @@ from hashlib import sha256
 from msgspec.structs import replace
 
 from autograder.grading.assignments.source import Source
-from autograder.grading.course import short_name
+from autograder.grading.course import lab_argument
 from autograder.grading.gradebook.database import now
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
@@ -91,7 +91,7 @@ def version_notes(source: Source, deadlines: Deadlines, students: Sequence[str])
                 reason = "It has the best score after any late penalty." if course.counts_best else AFTER_CUTOFF
                 yield f"{student}: an earlier submission counts, which is in {folder}. {reason}"
             elif not course.counts_best and _latest(directory, [source], deadlines, student, history, regrade=True):
-                command = f"ds101 grade {short_name(lab)} --student {shlex.quote(student)}"
+                command = f"ds101 grade {lab_argument(lab)} --student {shlex.quote(student)}"
                 yield f"{student}: the late penalty is 100%. To count an earlier submission instead, run `{command}`."
 
 

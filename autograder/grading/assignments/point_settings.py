@@ -11,7 +11,7 @@ from nbformat import NotebookNode
 
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.questions import questions_of
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument, short_name
 from autograder.jobs import Question
 from ds101.checking.points import checked_properties
 from ds101.labs.specification import Property
@@ -89,7 +89,7 @@ def overrides_of(course: Course, lab: str) -> Overrides:
     if not isinstance(entry, Mapping):
         raise CourseError(
             f"{where} is {entry!r}, but it must be a dictionary from names to points. To scale the whole lab, "
-            f"use `ds101 export {short_name(lab)} --out-of POINTS`. {_choices(cells)}"
+            f"use `ds101 export {lab_argument(lab)} --out-of POINTS`. {_choices(cells)}"
         )
     for name, value in entry.items():
         if isinstance(value, bool) or not isinstance(value, Real) or not 0 <= value <= MAX_POINTS:  # type: ignore[operator]

@@ -8,7 +8,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 from nbgrader.api import SubmittedAssignment
 from rich.console import Console
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument, short_name
 from autograder.grading.files.folders import replacing
 from autograder.grading.gradebook.database import RecordedSubmission
 from autograder.grading.gradebook.identity import open_directory
@@ -85,7 +85,7 @@ def write_archive(
             results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
         wanted = wanted.union(*(members for members in recipients.files.values() if not wanted.isdisjoint(members)))
         pages = write_pages(term, lab, out, wanted if students else ())
-        question = f"The owner is not confirmed. Run `ds101 collect {short_name(lab)}` with --yes or --match."
+        question = f"The owner is not confirmed. Run `ds101 collect {lab_argument(lab)}` with --yes or --match."
         withheld = _withheld(grades, pages) | dict.fromkeys(unconfirmed, question)
         files, left_out = _deliverable(recipients, wanted, withheld, results, system)
         groups = [members for members in files.values() if len(members) > 1]

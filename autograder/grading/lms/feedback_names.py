@@ -21,7 +21,7 @@ from pathlib import Path
 
 from sqlalchemy import select
 
-from autograder.grading.course import short_name
+from autograder.grading.course import lab_argument
 from autograder.grading.gradebook.identity import Directory, Membership, Upload, numeric_lms_id
 from autograder.grading.parsing.archive_names import ANONYMOUS, CANVAS, MOODLE, parse_entry
 from autograder.grading.parsing.names import name_key
@@ -52,7 +52,7 @@ def moodle_recipients(directory: Directory, lab: str, students: Iterable[str]) -
         else:
             recipients.unreachable[student] = (
                 "The Moodle participant number is unknown or uncertain. Import a current grading worksheet with "
-                f"`ds101 students WORKSHEET.csv --lab {short_name(lab)}`, and check any --match that contradicts it."
+                f"`ds101 students WORKSHEET.csv --lab {lab_argument(lab)}`, and check any --match that contradicts it."
             )
     return recipients
 
@@ -180,7 +180,7 @@ def _spellings(first_name: str, last_name: str) -> set[str]:
 
 
 def _canvas_problem(lab: str, uploads: list[Upload], listed_ids: set[str]) -> str:
-    collect = f"`ds101 collect {short_name(lab)} ARCHIVE`"
+    collect = f"`ds101 collect {lab_argument(lab)} ARCHIVE`"
     if not uploads:
         return f"No Canvas upload is on record. If there is one, run {collect}, which keeps the grades."
     if len(uploads) > 1:

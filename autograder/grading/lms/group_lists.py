@@ -5,7 +5,7 @@ import shlex
 import unicodedata
 from pathlib import Path
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument, short_name
 from autograder.grading.gradebook.identity import Directory, GroupList, open_directory
 from autograder.grading.lms.placement import Ask, Outcome, conclude, folder_errors, reconcile
 from autograder.grading.lms.student_index import StudentIndex
@@ -56,7 +56,7 @@ def import_groups(course: Course, path: Path | None, lab: str = "", ask: Ask | N
         if not lab and (kept := _keep_collected_labs(directory, groups)):
             outcome.append(
                 f"These labs keep their groups, which were set or collected earlier: {', '.join(kept)}. To change one, "
-                f"run `ds101 groups {shlex.quote(str(path or '--individual'))} --lab {kept[-1]}`."
+                f"run `ds101 groups {shlex.quote(str(path or '--individual'))} --lab {lab_argument(kept[-1])}`."
             )
         directory.session.merge(GroupList(lab, groups))
         reconcile(directory, outcome)

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Mapping
 from typing import NamedTuple
 
-from autograder.grading.course import CourseError, short_name
+from autograder.grading.course import CourseError, lab_argument
 from autograder.grading.gradebook.identity import Directory, full_name
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.matching import unconfirmed_holders
@@ -143,7 +143,7 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
             continue
         name = full_name(directory.students[student_id])
         rows.append([f"Participant {number}", name or student_id, *cells[student_id], ""])
-    advice = f"has no participant number. Run `ds101 students WORKSHEET.csv --lab {short_name(lab)}`"
+    advice = f"has no participant number. Run `ds101 students WORKSHEET.csv --lab {lab_argument(lab)}`"
     _report(directory, grades, set(students.values()), advice, outcome, needs_listing=False)
     outcome.append(WORKSHEET_ADVICE)
     return ["Identifier", "Full name", "Grade", "Last modified (grade)"], rows
@@ -252,7 +252,7 @@ def final_cells(grades: Grades, outcome: Outcome, excused: str = "") -> tuple[li
             outcome.problem(
                 f"Left out of {lab}: {', '.join(left_out)}. They have no grade to export in another lab, where an "
                 f"empty cell would clear the grade in the LMS. Export this lab on its own: "
-                f"`ds101 export {short_name(lab)}` with the same --format."
+                f"`ds101 export {lab_argument(lab)}` with the same --format."
             )
     return labs, cells
 
@@ -305,7 +305,7 @@ def _report(
                 elif needs_listing:
                     reason = (
                         "is not matched to the class list. Import the list with `ds101 students`, or run "
-                        f"`ds101 collect {short_name(lab)} --match {shlex.quote(upload.number)}=STUDENT`"
+                        f"`ds101 collect {lab_argument(lab)} --match {shlex.quote(upload.number)}=STUDENT`"
                     )
             outcome.problem(f"Left out of {lab}: {student_id} {reason}.")
         for reason, student_ids in held.items():

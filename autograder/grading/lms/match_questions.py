@@ -3,7 +3,7 @@
 import shlex
 from collections.abc import Iterable, Mapping
 
-from autograder.grading.course import short_name
+from autograder.grading.course import lab_argument, short_name
 from autograder.grading.gradebook.identity import Directory, Upload
 from autograder.grading.lms.group_matching import Match
 
@@ -31,7 +31,7 @@ def format_advice(questions: Mapping[Upload, Match]) -> str:
     """Return the commands that answer each lab's questions."""
     lines = []
     for lab in sorted({upload.lab for upload in questions}):
-        command = f"ds101 collect {short_name(lab)}"
+        command = f"ds101 collect {lab_argument(lab)}"
         uploads = [upload for upload in questions if upload.lab == lab]
         if any(questions[upload].is_proposal for upload in uploads):
             lines.append(f"To accept the proposals, run `{command} --yes`.")

@@ -4,7 +4,7 @@ import math
 import re
 from collections.abc import Mapping
 
-from autograder.grading.course import CourseError, short_name
+from autograder.grading.course import CourseError, lab_argument, short_name
 from autograder.grading.gradebook.identity import Directory, LmsMaximum
 from autograder.grading.lms.lms_tables import Grades, LabGrade, format_points
 from autograder.grading.lms.placement import Outcome
@@ -92,7 +92,7 @@ def parse_points(text: str) -> float | None:
 def _target(directory: Directory, lab: str, stated: str, export_format: str) -> float:
     """Return the `stated` maximum as a number. Without one, 10 of 10 points could become 10 of 100 in the LMS."""
     system, maximum = SYSTEMS.get(export_format, BLACKBOARD), parse_points(stated)
-    choose = f"run `ds101 export {short_name(lab)}` with --out-of POINTS or --no-scale"
+    choose = f"run `ds101 export {lab_argument(lab)}` with --out-of POINTS or --no-scale"
     if stated and maximum is None:
         raise CourseError(
             f"The maximum grade of {lab} in {system} is {stated!r}, which cannot be read. Import the file as "

@@ -12,7 +12,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument, short_name
 from autograder.grading.gradebook.grader_records import agreed_points
 from autograder.grading.gradebook.remarks import standing_remarks, with_remarks
 from autograder.grading.reports.anonymity import anonymous_notice, without_names
@@ -68,7 +68,7 @@ def write_answers(
         raise CourseError("--student selects one submission, so it cannot be combined with --share.")
     questions, unreadable = read_questions(course, lab, everything=True)
     if unreadable:
-        warn(UNREADABLE.format(students=", ".join(unreadable), lab=short_name(lab)))
+        warn(UNREADABLE.format(students=", ".join(unreadable), lab=lab_argument(lab)))
     if unknown := set(options.questions) - {question.name for question in questions}:
         available = ", ".join(question.name for question in questions) or "none"
         raise CourseError(f"{lab} has no written answer or check called {min(unknown)!r}. It has these: {available}.")

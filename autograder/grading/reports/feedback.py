@@ -7,7 +7,7 @@ from pathlib import Path
 from rich.console import Console
 from rich.table import Column, Table
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.gradebook.database import open_gradebook
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.reports.feedback_files import generate_pages
@@ -54,7 +54,7 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     graded = sorted(student for student, standing in standings.items() if standing.raw is not None)
     students = [student for student in graded if not only or student in only]
     if not graded:
-        raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
+        raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {lab_argument(lab)}` first.")
     held = {student: standings[student].explanation for student in students if not standings[student].is_final}
     notices: list[str] = []
     converted, errors = generate_pages(term, lab, only, notices.append)

@@ -13,7 +13,7 @@ from rich.table import Column, Table
 from sqlalchemy.orm import Session
 
 from autograder.grading.assignments.source import open_sources
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.database import now, open_gradebook
 from autograder.grading.gradebook.grader_records import Entry, Import, record_import
@@ -228,7 +228,9 @@ def _as_meant(row: GradedRow, question: Question) -> GradedRow:
 def _problem(entry: Entry | Remark, question: Question, answer: Answer, stale: set[str], lab: str) -> str:
     """Return why an entry does not fit its answer, or an empty string if it does."""
     if any(grade.student in stale for grade in answer.grades):
-        return f"the submission or the lab has changed. Run `ds101 grade {short_name(lab)}`, and import the file again."
+        return (
+            f"the submission or the lab has changed. Run `ds101 grade {lab_argument(lab)}`, and import the file again."
+        )
     if entry.version != answer.version:
         subject = "the submission or the check's result" if question.is_check else "the answer or its maximum"
         return f"{subject} has changed since the page was written. Grade it on a new page."
@@ -266,7 +268,7 @@ def _print_plan(plan: Plan, lab: str, out: Console) -> None:
         f"Skipped {row}: it was imported before, and its grade has been corrected since." for row in plan.outdated
     ]
     if plan.outdated:
-        lines.append(f"To go back to a skipped grade, enter it on a new page from `ds101 answers {short_name(lab)}`.")
+        lines.append(f"To go back to a skipped grade, enter it on a new page from `ds101 answers {lab_argument(lab)}`.")
     lines += [
         f"Comment without points ({subject}) by {remark.grader}: {_shortened(remark.comment)}"
         for subject, remark, _ in plan.remarks
@@ -276,7 +278,7 @@ def _print_plan(plan: Plan, lab: str, out: Console) -> None:
         grades = [f"{entry.grader} gave {entry.points:g} in {entry.file}" for entry in change.graded_entries]
         lines.append(f"Held ({change.subject}): the graders disagree. {join_names(grades)}.")
     if plan.held:
-        lines.append(HOW_TO_CHOOSE.format(lab=short_name(lab)))
+        lines.append(HOW_TO_CHOOSE.format(lab=lab_argument(lab)))
     counts = [
         f"{len(plan.saved) + len(plan.remarks)} to save",
         f"{plan.unchanged} unchanged",

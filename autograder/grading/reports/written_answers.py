@@ -21,7 +21,7 @@ from autograder.grading.assignments.point_settings import overrides_of
 from autograder.grading.assignments.questions import is_autograded
 from autograder.grading.assignments.regions import Markers, configured_markers, split_cell
 from autograder.grading.assignments.source import derived_notebooks
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument, short_name
 from autograder.grading.gradebook.database import RecordedGrade, RecordedSubmission, open_gradebook
 from autograder.grading.gradebook.grader_records import (
     Entry,
@@ -178,7 +178,7 @@ def read_questions(course: Course, lab: str, *, everything: bool = False) -> tup
     partners = read_partners(course, lab)
     submitters = _read_submitters(course, lab, partners)
     if not submitters:
-        raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {short_name(lab)}` first.")
+        raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {lab_argument(lab)}` first.")
     all_questions: list[Question] = []
     unreadable: set[str] = set()
     for name, released in derived_notebooks(course, lab).items():

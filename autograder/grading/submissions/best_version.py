@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from nbgrader.api import SubmittedAssignment, SubmittedNotebook
 from sqlalchemy.orm import object_session
 
-from autograder.grading.course import Course, short_name
+from autograder.grading.course import Course, lab_argument
 from autograder.grading.gradebook.database import graded_before, read_results
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.identity import Directory
@@ -134,7 +134,7 @@ def work_of(course: Course, student: str, lab: str, name: str) -> str:
 def version_doubt(directory: Directory, deadlines: Deadlines, submission: SubmittedAssignment) -> str:
     """Return why a grade may be for the wrong version, or an empty string."""
     course, lab, student = directory.course, submission.assignment.name, submission.student_id
-    history, command = read_history(course, student, lab), f"`ds101 grade {short_name(lab)}`"
+    history, command = read_history(course, student, lab), f"`ds101 grade {lab_argument(lab)}`"
     outdated = f"Another of this student's submissions may count. Run {command}."
     if len(history.versions) == 1:
         return ""

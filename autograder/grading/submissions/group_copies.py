@@ -10,7 +10,7 @@ from collections.abc import Container, Iterator
 from msgspec.structs import replace
 from sqlalchemy import select
 
-from autograder.grading.course import Course
+from autograder.grading.course import Course, lab_argument
 from autograder.grading.gradebook.identity import Directory, GroupCopy
 from autograder.grading.submissions.history import Version, read_history, write_history
 from autograder.grading.submissions.moving import (
@@ -47,7 +47,8 @@ def copy_within_groups(directory: Directory, lab: str) -> Iterator[str]:
         if len({_digest(directory, lab, author).partition(" ")[0] for author in authors}) > 1:
             yield (
                 f"{lab}: {' and '.join(authors)} are in group {name}, but submitted different files. Each keeps their "
-                f"own until you move the ones that should not count out of submitted/ and run `ds101 grade {lab}`."
+                "own until you move the ones that should not count out of submitted/ and run "
+                f"`ds101 grade {lab_argument(lab)}`."
             )
         else:
             first = _share_earliest_submission(directory, lab, authors)

@@ -11,7 +11,7 @@ from collections.abc import Container, Mapping
 from nbgrader.api import Comment, Grade
 from sqlalchemy.orm import Session
 
-from autograder.grading.course import Course
+from autograder.grading.course import Course, lab_argument
 from autograder.grading.gradebook.database import read_results
 from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import Directory, SharedEntry, open_directory
@@ -56,7 +56,8 @@ def share_among(directory: Directory, lab: str, students: Container[str]) -> lis
         if len(rows) > 1 and not _merge(session, rows):
             problems.append(
                 f"{lab}: {', '.join(rows)} are a group, but have different {kind} for {cell}. "
-                f"Enter the one that should count on the page of `ds101 answers {lab} --student NAME`, and import "
+                "Enter the one that should count on the page of "
+                f"`ds101 answers {lab_argument(lab)} --student NAME`, and import "
                 "that file with --overwrite. You can also enter it for any member in formgrader."
             )
     for members in sorted(set(partners.values())):
@@ -65,7 +66,7 @@ def share_among(directory: Directory, lab: str, students: Container[str]) -> lis
         if len({digests[member] for member in compared if member in digests}) > 1:
             problems.append(
                 f"{lab}: {', '.join(members)} are a group, but were graded on different files. "
-                f"Run `ds101 grade {lab}` to see how to choose one submission."
+                f"Run `ds101 grade {lab_argument(lab)}` to see how to choose one submission."
             )
     return problems
 
