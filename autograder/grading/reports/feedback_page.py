@@ -56,7 +56,7 @@ class LabPages:
         grade = {}
         if self.term and self.shows_score(student):
             grade = worked_grade(self.term.course, self.deadlines, self.lab, readers, self.standing(student), titles)
-        sections, provided = sections_of(notebook, self.released.get(name))
+        sections, provided = sections_of(notebook, self.released.get(name, NotebookNode(cells=[])))
         return (
             TEMPLATES.get_template("feedback.html.j2")
             .render(

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from nbformat import NotebookNode
 
-from autograder.grading.assignments.edits import name_of
+from autograder.grading.assignments.edits import compare, name_of
 from autograder.grading.assignments.questions import is_autograded
 from autograder.notebooks.sanitize import as_typed
 
@@ -19,13 +19,12 @@ class Section:
     check: NotebookNode | None = None
 
 
-def sections_of(notebook: NotebookNode, released: NotebookNode | None) -> tuple[list[Section], list[NotebookNode]]:
+def sections_of(notebook: NotebookNode, released: NotebookNode) -> tuple[list[Section], list[NotebookNode]]:
     """Return the sections, and the lab's own code cells. Only the lab's unchanged text is left out."""
-    originals = {as_typed(cell.source): cell for cell in released.cells} if released else {}
+    originals = {as_typed(cell.source): cell for cell in released.cells}
     sections, provided = [Section()], []
     for cell in notebook.cells:
         settings, current = cell.metadata.get("nbgrader", {}), sections[-1]
-        original = originals.get(as_typed(cell.source))
         if settings.get("task"):
             sections.append(Section(question=cell, graded=cell))
         elif settings.get("solution") or settings.get("grade"):
@@ -37,10 +36,18 @@ def sections_of(notebook: NotebookNode, released: NotebookNode | None) -> tuple[
                 current.check = cell
             else:
                 current.cells.append(cell)
-        elif original is None or original.cell_type != cell.cell_type:
-            current.cells.append(cell)
-        elif cell.cell_type == "code":
-            provided.append(cell)
-        elif current.graded or not any(map(name_of, current.cells)):  # Text may separate a solution from its test.
-            sections.append(Section(question=original))
+        else:
+            original, is_edited = originals.get(as_typed(cell.source)), False
+            if original is None:
+                edit = compare(cell, released)  # The student may have typed in it, or the lab may have been reworded.
+                original = None if edit.position is None else released.cells[edit.position]
+                is_edited = bool(edit.added)
+            # Text may also separate a solution from its test.
+            is_complete = current.graded or not any(map(name_of, current.cells))
+            if original and original.cell_type == "markdown" and is_complete:
+                sections.append(current := Section(question=original))
+            if is_edited:
+                current.cells.append(cell)
+            elif cell.cell_type == "code":
+                provided.append(cell)
     return [section for section in sections if section.cells or section.graded], provided
