@@ -107,17 +107,17 @@ def test_a_courses_template_is_used_only_for_a_grade_that_may_be_shown(course):
     folder = course.root / "templates" / "mine"
     folder.mkdir(parents=True)
     (folder / "conf.json").write_text('{"mimetypes": {"text/html": true}}', encoding="utf-8")
-    (folder / "index.html.j2").write_text("Result {{ resources.nbgrader.score }}", encoding="utf-8")
+    (folder / "index.html.j2").write_text("Our result: {{ resources.nbgrader.score }}", encoding="utf-8")
     settings = "c.HTMLExporter.template_name = 'mine'", f"c.HTMLExporter.extra_template_basedirs = [r'{folder.parent}']"
     course = configure(course, *settings)
-    assert feedback_page(course) == f"Result {exported(course)[0]['lab01_final']}"
+    assert feedback_page(course) == f"Our result: {exported(course)[0]['lab01_final']}"
     use_formgrader(course, "ada", "reflection-limit", None)
     set_rules(course, RULE, "lab01,ben,,,,,,excused")
     for student, status in (("ada", "not final yet"), ("ben", "You are excused")):
         text = text_of(feedback_page(course, student))
         assert status in text
         assert ANSWER in text
-        assert not re.search(r"Result \d|Your grade:|\d of (36|2)\b|report on", text)
+        assert not re.search(r"Our result: \d|Your grade:|\d of (36|2)\b|report on", text)
 
 
 def test_every_route_writes_the_same_bytes_with_the_students_text_and_code(course):
