@@ -11,7 +11,7 @@ does not use the material.
 - configuration.py   the entry point of the folder's nbgrader configuration file
 - record.py          `ds101-course.json`, which marks a course folder and records the newest release used
 - last_used.py       the release that each user last ran in the folder, from which an upgrade is noticed
-- status.py          the upgrade report; stale_grades.py lists the grades in it
+- status.py          the report of `ds101 status` and of an upgrade; lab_status.py describes the labs and grades in it
 - tracked_deadlines.py   copies the class's deadlines into the file that git tracks
 - snapshot.py        consistent copies of a SQLite gradebook
 - moving.py          `ds101 init --from`, which copies a course out of a clone

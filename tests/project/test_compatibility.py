@@ -345,7 +345,7 @@ def test_a_course_folder_is_upgraded_and_keeps_its_grades_and_files(recorded: Pa
     report = run_module(course, "ds101", "export", "--output", "again.csv").stderr
     if old["version"] != __version__:
         assert f"upgraded from {old['version']} to {__version__}." in report
-        assert ("No grades are stale." in report) == (old["checks"]["lab05"] == VERSIONS["lab05"]), report
+        assert ("Stale grades:" not in report) == (old["checks"]["lab05"] == VERSIONS["lab05"]), report
     upgraded = json.loads((course / "ds101-course.json").read_bytes())
     assert upgraded == old | {"version": __version__, "checks": VERSIONS}
     assert (course / "again.csv").read_bytes().decode("utf-8-sig") == files["course/marks.csv"].decode("utf-8-sig")

@@ -32,6 +32,7 @@
 - export.py               `ds101 export`
 - edited_cells.py         skips the cells that people have edited in the LMS
 - export_changes.py       names the exported grades that free late days have changed
+- export_record.py        remembers the last export, to tell whether another is due
 - question_columns.py     the columns of `ds101 export --by-question`
 - nbgrader_export.py      `nbgrader export`
 - lms_tables.py           the grade files that Canvas, Moodle, Blackboard and Brightspace import

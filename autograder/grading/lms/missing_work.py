@@ -8,12 +8,13 @@ from datetime import UTC
 
 from sqlalchemy import delete, select
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.gradebook.database import MISSING_WORK, now, upsert
 from autograder.grading.gradebook.deadlines import Deadlines
 from autograder.grading.gradebook.groups import partners_in
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.lms.cell_history import SHOWN, CellEvent, CellHistory
 from autograder.grading.lms.list_changes import missing_students
 from autograder.grading.lms.placement import Outcome, reconcile_course
 from autograder.grading.locking import lock_course
@@ -22,6 +23,9 @@ from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.late_days import all_excused, submitters_of
 from autograder.grading.submissions.remaining_time import last_moments
 from autograder.grading.submissions.submission_files import invalid_folders, unknown_entries
+from autograder.grading.submissions.versions import listed
+
+UNCOLLECTED = "Moodle's worksheet shows a submission. Download the submissions again, and collect them."
 
 
 def give_zeros(course: Course, lab: str) -> Outcome:
@@ -35,9 +39,11 @@ def give_zeros(course: Course, lab: str) -> Outcome:
         deadlines = Term(course).deadlines(lab)
         with open_directory(course) as directory:
             if not submissions_of(directory.session, lab):
-                raise CourseError(f"{lab} has no grades. Collect it, and run `ds101 grade {short_name(lab)}` first.")
+                raise CourseError(f"{lab} has no grades. Collect it, and run `ds101 grade {lab_argument(lab)}` first.")
             if not directory.listed():
-                raise CourseError("There is no class list. Import one with `ds101 students FILE`.")
+                raise CourseError(
+                    f"There is no class list. Import one with `ds101 collect {lab_argument(lab)} GRADEBOOK.csv`."
+                )
             doubts = all_late_holds(directory, deadlines, lab).values()
             if problem := _unmatched_work(directory, lab) or next(iter(doubts), ""):
                 raise CourseError(f"No zero was given. {problem}")
@@ -48,7 +54,10 @@ def give_zeros(course: Course, lab: str) -> Outcome:
     outcome += [f"No zero for {student}: {obstacle}" for student, obstacle in obstacles.items() if obstacle]
     if zeros:
         outcome.append(f"Zero for missing work in {lab}: {', '.join(zeros)}.")
-        outcome.append("Import a current gradebook before you export, so that no zero replaces a grade in the LMS.")
+        outcome.append(
+            "Import a current gradebook before you export, so that no zero replaces a grade in the LMS: "
+            f"`ds101 collect {lab_argument(lab)} gradebook.csv`."
+        )
     else:
         outcome.append(f"No zero was given in {lab}.")
     return outcome
@@ -76,6 +85,29 @@ def current_zeros(directory: Directory, deadlines: Deadlines, lab: str, outcome:
     return [student for student, obstacle in obstacles.items() if not obstacle]
 
 
+def zero_advice(term: Term, lab: str) -> list[str]:
+    """Say who is due a zero. A student who still has time is not, and neither is one with a grade in the LMS."""
+    deadlines = term.deadlines(lab)
+    with open_directory(term.course) as directory:
+        obstacles = _obstacles(directory, deadlines, lab)
+        settled = _recorded_zeros(directory, lab)
+        for system in set(directory.session.scalars(select(CellEvent.system).filter_by(lab=lab).distinct())):
+            history = CellHistory(directory, lab, system)
+            settled.update(student for student in obstacles if history.newest(student, SHOWN))
+        due = [student for student, obstacle in obstacles.items() if not obstacle and student not in settled]
+        has_deadline = bool(last_moments(directory, deadlines, lab, ""))
+        unmatched = _unmatched_work(directory, lab) if due else ""
+    advice = []
+    if uncollected := [student for student, obstacle in obstacles.items() if obstacle == UNCOLLECTED]:
+        advice.append(f"Nothing was collected from {listed(uncollected)}. {UNCOLLECTED}")
+    if due:
+        finding = "Zeros for missing work are due for {}." if has_deadline else "Nothing was collected from {}."
+        condition = "Once you have collected all late work" if has_deadline else "Once their time is up"
+        action = unmatched or f"{condition}, run `ds101 zero-missing {lab_argument(lab)}`."
+        advice.append(f"{finding.format(listed(due))} {action}")
+    return advice
+
+
 def _recorded_zeros(directory: Directory, lab: str) -> set[str]:
     stored = directory.session.scalars(select(MISSING_WORK.c.student).where(MISSING_WORK.c.lab == lab))
     return set(map(directory.current_id, stored))
@@ -89,7 +121,7 @@ def _unmatched_work(directory: Directory, lab: str) -> str:
     names = ", ".join([*unlisted, *invalid_folders(directory.course.folder("submitted"), lab)])
     return names and (
         f"The work of {names} is not matched to the class list. Import a newer list, rename the folder, or run "
-        f"`ds101 collect {short_name(lab)}` with --match or --discard."
+        f"`ds101 collect {lab_argument(lab)}` with --match or --discard."
     )
 
 
@@ -110,7 +142,7 @@ def _obstacles(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str
         if student in stray_files:
             return f"The student's folder contains {', '.join(stray_files[student])}, which may be the work."
         if in_worksheet.intersection(group):
-            return "Moodle's worksheet shows a submission. Download the submissions again, and collect them."
+            return UNCOLLECTED
         ends = (moment for member in group for moment in last_moments(directory, deadlines, lab, member))
         end = max(ends, default=None)
         if end and end >= now().replace(tzinfo=UTC):

@@ -15,6 +15,7 @@
 - similarity.py           finds similar solutions
 - written_answers.py      reads the written answers and the checks, with their grades
 - answers.py              `ds101 answers`, which writes the grading page
+- grading_page.py         writes that page again after grading and after an import
 - answer_outputs.py       shows an answer's cells and outputs, on that page and in the feedback
 - held_checks.py          shows a check's reason, code, card and proposed points on that page
 - check_code.py           selects the cells and modules that a grader needs for a check

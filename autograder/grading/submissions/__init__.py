@@ -9,7 +9,7 @@
 - history.py              records a submission's earlier versions, and which one counts
 - best_version.py         ranks the versions, and holds a grade that may be for the wrong one
 - time_holds.py           holds the grades whose late penalty is in doubt
-- hold_warnings.py        warns about those holds
+- missing_attempts.py     warns about attempts that an earlier release did not store
 - late_days.py            keeps the accounts of free late days
 - remaining_time.py       finds out who can still submit a lab, and until when
 - late_uploads.py         finds out how late a version without a certain time may be

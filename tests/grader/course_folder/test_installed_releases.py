@@ -67,8 +67,8 @@ def test_an_upgrade_with_pip_is_reported_and_changes_no_file_or_grade(wheels, se
     environment.pip_install("--no-deps", *second_release)
     report = environment.run("sh", "-c", "ds101 export > ../after.csv", cwd=root).stdout
     assert f"upgraded from {__version__} to 90.0.0" in report
-    assert f"Changed checks:\n  lab01: from version {CHECKS} to version {CHECKS + 1}\nStale grades:" in report
-    assert "lab01-framing, grades of 1 student (ada)" in report
+    assert f"Changed checks:\n  lab01: from version {CHECKS} to version {CHECKS + 1}\nCopies with" in report
+    assert "Stale grades:\n  lab01-framing, grades of 1 student (ada)" in report
     assert "course/source/07-the-cap-theorem.md has a newer original" in report
     assert "my-labs/solutions/lab02_exactly_once_calls.py has a newer original" in report
     exported_before = (tmp_path / "before.csv").read_text(encoding="utf-8-sig")

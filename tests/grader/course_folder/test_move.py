@@ -87,7 +87,7 @@ def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
     assert {student for student, _ in scores(new)} == {"ada", "bob", "cy"}
     with Gradebook(new.db_url) as book:
         assert book.find_comment("reflection-limit", LAB, LAB, "ada").comment == "Well argued."
-    assert "No grades are stale." in ds101(new.root, "status").stdout
+    assert "stale" not in ds101(new.root, "status").stdout.lower()
 
 
 # These are the oldest gradebook and the newest. test_compatibility.py reads those of all releases.

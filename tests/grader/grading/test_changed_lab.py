@@ -167,9 +167,12 @@ def test_new_and_changed_submissions_are_flagged_but_reworded_prose_is_not(cours
     submit(course, "bob")
     changed, new = stale_warnings(course)
     monkeypatch.chdir(course.root)
-    for command in (commands.export, commands.report):
-        command("lab01")
-        assert changed in capsys.readouterr().err
+    commands.report("lab01")
+    assert changed in capsys.readouterr().err
+    commands.export("lab01")
+    advice = capsys.readouterr().err
+    assert f"The grade of ada in {LAB} is held. The grade is stale: the submission has changed" in advice
+    assert advice.endswith("Next: Grade 1 new submission: `ds101 grade lab01`.\n")
     assert "for ada: the submission has changed" in changed
     assert "ungraded submissions from bob" in new
 

@@ -182,14 +182,14 @@ def test_commands_warn_while_a_late_penalty_cannot_be_computed(
     def warnings() -> str:
         with suppress(typer.Exit):
             getattr(commands, command)(lab)
-        return capsys.readouterr().err
+        return "".join(capsys.readouterr())
 
     monkeypatch.chdir(course.root)
     collect_files(course, {f"voglida_LATE_5001_1_{NOTEBOOK}": 4, f"reyestom_5002_2_{NOTEBOOK}": 4})
     grade(course)
     assert "is held" not in warnings()
     Path("deadlines.csv").write_text(DEADLINES, encoding="utf-8")
-    assert f"the grade of voglida in {LAB} is held. Canvas marked the submission late" in warnings()
+    assert f"The grade of voglida in {LAB} is held. Canvas marked the submission late" in warnings()
     Path("submitted/voglida", LAB, "timestamp.txt").write_text("2026-10-13 10:00 UTC", encoding="utf-8")
     grade(course)
     assert "is held" not in warnings()

@@ -16,7 +16,8 @@ from autograder.grading import doctor
 from autograder.grading.course import Course, CourseError
 from autograder.grading.gradebook.database import DUE_DATES, FIRST_GRADED, SUBMISSIONS
 from autograder.grading.gradebook.identity import CollectionTime, open_directory
-from autograder.grading.submissions.hold_warnings import hold_warnings
+from autograder.grading.next_steps import holds
+from autograder.grading.submissions.finality import Term
 
 pytestmark = pytest.mark.grading
 RULE = "lab01,,2020-10-12 23:59-07:00,,10"
@@ -156,7 +157,7 @@ def test_late_canvas_work_is_on_time_if_it_was_first_collected_by_the_students_d
     grade(course)
     assert held(course) == {"ida"}
     set_rules(course, RULE, EXTENSION)
-    assert (held(course), hold_warnings(course)) == (set(), [])
+    assert (held(course), holds(Term(course), LAB)) == (set(), [])
     for _ in range(2):
         assert "it is on time" in collect_late(course, 21, 3)
     assert held(course) == set()

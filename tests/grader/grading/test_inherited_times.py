@@ -9,7 +9,7 @@ from grading_course import LAB, ROOT, make_course
 from grading_lms import NOTEBOOK, collect_files, enroll, exported, grade, moodle
 
 from autograder.grading.course import Course
-from autograder.grading.submissions.hold_warnings import hold_warnings
+from autograder.grading.submissions.missing_attempts import attempt_warnings
 from ds101.labs.checks_version import LAST_STRICTER_VERSIONS, VERSIONS
 
 pytestmark = pytest.mark.grading
@@ -112,7 +112,7 @@ def test_a_settled_choice_of_the_best_version_does_not_wait_for_a_regrade(
 
 def test_attempts_that_may_not_have_been_stored_are_reported_until_they_are_collected(course: Course) -> None:
     def is_reported() -> bool:
-        return f"a better attempt of gus in {LAB} may be missing" in "".join(hold_warnings(course))
+        return f"a better attempt of gus in {LAB} may be missing" in "".join(attempt_warnings(course, LAB))
 
     assert not is_reported()
     course.config.Ds101.submission = "best"

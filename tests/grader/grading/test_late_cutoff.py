@@ -14,8 +14,8 @@ from nbgrader.api import Gradebook
 from autograder.grading.course import Course
 from autograder.grading.grade import Stopped
 from autograder.grading.gradebook.database import RELEASES, open_gradebook
+from autograder.grading.next_steps import holds
 from autograder.grading.submissions.finality import Term
-from autograder.grading.submissions.hold_warnings import hold_warnings
 
 pytestmark = pytest.mark.grading
 CLASS = "id,first_name,last_name,email\nida,Ida,Vogl,ida@example.edu\nben,Ben,Kim,\n"
@@ -110,7 +110,7 @@ def test_free_days_move_the_cutoff_and_are_spent_only_on_the_upload_that_counts(
     upload(course, {11: 2, 15: 4})
     grade(course)
     assert (final(course), Term(course).grades(LAB)["ida"].late_days.used) == (expected, used)
-    assert hold_warnings(course) == []
+    assert holds(Term(course), LAB) == []
 
 
 def test_a_late_canvas_upload_is_held_until_its_time_shows_which_one_counts(course: Course) -> None:
@@ -120,7 +120,7 @@ def test_a_late_canvas_upload_is_held_until_its_time_shows_which_one_counts(cour
         grade(course)
         path = f"submitted/{folder}/{LAB}/timestamp.txt"
         assert final(course) == "held"
-        assert f"Write the time to {path}" in hold_warnings(course)[0].replace("STUDENT", "ida").replace("\\", "/")
+        assert f"Write the time to {path}" in holds(Term(course), LAB)[0].replace("STUDENT", "ida").replace("\\", "/")
         (course.root / path).write_text(f"2020-10-{day} 09:00 UTC", encoding="utf-8")
     grade(course)
     assert final(course) == "2"

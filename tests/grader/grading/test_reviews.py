@@ -9,6 +9,8 @@ from grading_fake import execute
 from autograder.grading.assignments.edits import name_of
 from autograder.grading.assignments.source import open_source
 from autograder.grading.lms.export import export
+from autograder.grading.reports.grading_page import waiting_parts
+from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.prepare import HAS_CODE, prepare
 
 pytestmark = pytest.mark.grading
@@ -16,7 +18,8 @@ pytestmark = pytest.mark.grading
 
 def test_a_held_check_is_shown_as_reviewed_until_the_student_submits_again(course):
     submit(course, "ada", notebook=b"{")
-    assert "Waiting for manual review: 3 written answers and 4 held checks." in run(course)[1]
+    run(course)
+    assert waiting_parts(Term(course), LAB) == "3 written answers and 4 held checks"
     assert "not valid JSON" in export(course)
 
     for task in ("encode", "decoder", "exchange", "serve"):
@@ -25,14 +28,14 @@ def test_a_held_check_is_shown_as_reviewed_until_the_student_submits_again(cours
     assert output.count("1.25") == 4
     assert "Reviewed" in output
     assert "?" not in output
-    assert "Waiting for manual review: 3 written answers." in output
+    assert waiting_parts(Term(course), LAB) == "3 written answers"
     assert "not valid JSON" not in export(course)
 
     submit(course, "ada")
     output = run(course)[1]
     assert "1.25" not in output
     assert "Reviewed" not in output
-    assert "Waiting for manual review: 4 held checks." in output
+    assert waiting_parts(Term(course), LAB) == "4 held checks"
 
 
 def test_a_task_that_is_still_to_do_gets_a_note_only_if_it_has_code(tmp_path):

@@ -328,14 +328,6 @@ def test_the_table_shows_markup_and_formulas_literally_and_reports_an_unprintabl
     assert "\x1b[31m" not in output
 
 
-def test_answers_that_need_review_are_counted(course: Course) -> None:
-    answer(course, "ada", "Because.")
-    submit(course, "bob")
-    message = "Waiting for manual review: 1 written answer. Run `ds101 answers lab01`"
-    assert message in run(course)[1]
-    assert "manual review" not in run(course, students=("bob",), yes=True)[1]
-
-
 def test_an_unanswered_prompt_explains_how_to_skip_it(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -20,9 +20,10 @@ from traitlets.config import Config
 from autograder.grading.course import Course
 from autograder.grading.gradebook.database import SUBMISSIONS, open_gradebook
 from autograder.grading.lms.group_lists import import_groups
+from autograder.grading.next_steps import holds
 from autograder.grading.submissions import time_record
 from autograder.grading.submissions.attempts import read_attempt
-from autograder.grading.submissions.hold_warnings import hold_warnings
+from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.submission_files import REPLACED, TIME_RECORD, TIMESTAMP, read_submission
 from autograder.jobs import SUBMISSION_SECRET
 
@@ -169,8 +170,8 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
     expected["linked"] = ("0", "yes")
     assert collect_and_grade(course) == expected
     assert f"submitted/stamp/{LAB}/timestamp.txt" in column(exported(course), "student", "lab01_open")["stamp"]
-    warnings = hold_warnings(course)
-    assert re.search(rf"the grade of [\w, ]*\bstamp\b[\w, ]* in {LAB} is held", "\n".join(warnings))
+    warnings = holds(Term(course), LAB)
+    assert re.search(rf"The grade of [\w, ]*\bstamp\b[\w, ]* in {LAB} is held", "\n".join(warnings))
 
     (course.folder("submitted") / "stamp" / LAB / "timestamp.txt").write_text("2020-01-01 10:00 UTC", encoding="utf-8")
     assert results(course)["stamp"] == ("2", "yes")  # The gradebook still has the old time.
