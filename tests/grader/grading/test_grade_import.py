@@ -27,7 +27,7 @@ from autograder.grading.parsing.spreadsheet import spreadsheet_cell
 from autograder.grading.reports.answers import PageOptions, write_answers
 from autograder.grading.reports.feedback import feedback
 from autograder.grading.reports.grade_files import read_grade_file
-from autograder.grading.reports.written_answers import _questions
+from autograder.grading.reports.written_answers import written_questions
 
 HEADER = "answer_id,version,points,comment,grader,graded_at"
 MONDAY, TUESDAY = "2026-03-02T10:00:00.000Z", "2026-03-03T10:00:00.000Z"
@@ -207,7 +207,7 @@ def test_an_own_assignment_gets_its_own_rubrics_and_no_solution_as_a_question(tm
     code = "### BEGIN SOLUTION\nx = 1\n### BEGIN MARK SCHEME\n# Uses a loop.\n### END MARK SCHEME\n### END SOLUTION"
     cells = [v4.new_markdown_cell("Why?"), cell(QUESTION, "Because.", new=v4.new_markdown_cell, **manual)]
     write(tmp_path / "solutions/quiz/quiz.ipynb", [*cells, cell("code", code, **manual)])
-    questions = [question for _, question in _questions(course, "quiz", "quiz")]
+    questions = [question for _, question in written_questions(course, "quiz", "quiz")]
     guides = [(question.text, question.rubric, question.mark_scheme) for question in questions]
     assert guides == [("Why?", [], ""), ("Why?", [], "Uses a loop.")]
 

@@ -43,6 +43,8 @@ class FeedbackSteps(World):
 
     def _check_page(self, student, page, grade):
         properties.check_secrecy(student, page, self.term.students_with_time(self.lab))
+        if self.lab.policy.is_excused(student):
+            grade = grade._replace(final=None)  # The page shows no more than that of a held grade.
         properties.check_feedback_score(student, page, grade)
         if grade.final is None:
             return

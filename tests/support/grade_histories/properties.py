@@ -64,9 +64,9 @@ def check_points_are_kept(item, judgment, automatic):
 
 
 def check_feedback_score(student, page, grade):
-    total = re.search(r"\(Score: (-?[\d.]+) / [\d.]+\)</h4>", page)
+    total = re.search(r"Your grade: ([\d.]+) of", page)
     if grade.final is None:
-        if "Score: " in page:
+        if "Your grade:" in page:
             raise Violation("feedback", student, "the page shows a score, but the grade is held")
     elif not total or abs(float(total[1]) - grade.final) > ROUNDING:
         raise Violation("feedback", student, f"the page shows {total and total[1]}, but the grade is {grade.final:g}")
