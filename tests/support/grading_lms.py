@@ -4,10 +4,11 @@ import csv
 import io
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import cache
 from itertools import count
+from pathlib import Path
 from unittest.mock import patch
 from zipfile import ZIP_DEFLATED, ZipFile
 
@@ -107,6 +108,21 @@ def grade(course: Course, **options: object) -> str:
 
     with patch.object(grading_course, "execute", execute):
         return grading_course.run(course, **options)[1]
+
+
+def enter_missing_times(root: Path, time_of: Callable[[dict[str, str]], str]) -> list[dict[str, str]]:
+    """Fill in the rows of `submission-times.csv` that have no time, and return them."""
+    path = root / "submission-times.csv"
+    reader = csv.DictReader(io.StringIO(path.read_text(encoding="utf-8-sig")))
+    rows = list(reader)
+    missing = [row for row in rows if not row["time"]]
+    for row in missing:
+        row["time"] = time_of(row)
+    with path.open("w", encoding="utf-8", newline="") as file:
+        writer = csv.DictWriter(file, reader.fieldnames)
+        writer.writeheader()
+        writer.writerows(rows)
+    return missing
 
 
 def placed(course: Course) -> dict[str, int]:

@@ -23,6 +23,8 @@ NAMED_MONTH = (
     re.compile(r"(?P<day>\d\d?)(?:st|nd|rd|th|\.)?[ -](?P<month>[a-z]{3,})\.?,?[ -](?P<year>\d{4}|\d\d)"),
     re.compile(r"(?P<month>[a-z]{3,})\.? (?P<day>\d\d?)(?:st|nd|rd|th)?,? (?P<year>\d{4})"),
 )
+WITHOUT_YEAR = re.compile(r"[a-z]{3,}\.? \d\d?|\d\d?\.?[ -][a-z]{3,}\.?")
+LABELS = re.compile(r"^submitted:? | \(?late\)?$", re.IGNORECASE)  # Canvas's SpeedGrader puts these around a time.
 # The offsets in hours that each abbreviation may stand for. PST, for example, is also Philippine Standard Time.
 UTC_OFFSETS: dict[str, tuple[float, ...]] = {
     "UTC": (0,), "GMT": (0,), "CET": (1,), "CEST": (2,), "AEST": (10,), "AEDT": (11,),
@@ -92,6 +94,30 @@ def parse_abbreviated_time(text: str) -> tuple[datetime, str]:
         if abbreviation is None:
             raise
         return parse_submission_time(text[: abbreviation.start()].rstrip()), abbreviation[1]
+
+
+def displayed_readings(text: str, near: datetime) -> list[str]:
+    """Return the readings of a time as an LMS displays it, in ISO format and with any zone that it names.
+
+    A missing year is the one that puts the time closest to `near`. A date without a time of day has no reading.
+
+    >>> displayed_readings("Jan 2 at 9:04am", datetime(2026, 12, 30))
+    ['2027-01-02 09:04:00']
+    >>> displayed_readings("10/11/26, 9:04 PM (EDT)", datetime(2026, 10, 9))
+    ['2026-10-11 21:04:00 EDT', '2026-11-10 21:04:00 EDT']
+    """
+    text = LABELS.sub("", " ".join(text.split())).replace("(", "").replace(")", "")
+    zone = ZONE_NAME.search(text) or ABBREVIATION.search(text)
+    day, clock = _split(text[: zone.start()] if zone else text)
+    if clock is None:
+        return []
+    years = [f" {near.year + offset}" for offset in (-1, 0, 1)] if WITHOUT_YEAR.fullmatch(day) else [""]
+    readings = set()
+    for day_first in (False, True):
+        moments = filter(None, (plausible_time(f"{day}{year}{clock[0]}", day_first) for year in years))
+        if moment := min(moments, key=lambda each: abs(each.replace(tzinfo=None) - near), default=None):
+            readings.add(f"{moment}{zone[0] if zone else ''}")
+    return sorted(readings)
 
 
 def _parse_local(text: str, day_first: bool | None, default_time: time) -> datetime:

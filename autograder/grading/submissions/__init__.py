@@ -14,6 +14,7 @@
 - remaining_time.py       finds out who can still submit a lab, and until when
 - late_uploads.py         finds out how late a version without a certain time may be
 - canvas_downloads.py     finds the uploads that are late although Canvas did not mark them
+- time_table.py           `submission-times.csv`, in which the instructor enters the unknown times
 - group_times.py          gives a whole group the time that was written for one member
 - all_late.py             holds the penalties of a class in which every submission is late
 - safe_files.py           reads untrusted folders

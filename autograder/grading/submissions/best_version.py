@@ -23,7 +23,7 @@ from autograder.grading.gradebook.nbgrader_penalties import plugin_penalty
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.submissions.history import LATEST, History, Score, read_history, version_folder
 from autograder.grading.submissions.late_days import all_excused, unsettled_reason
-from autograder.grading.submissions.late_uploads import time_range
+from autograder.grading.submissions.late_uploads import time_range, time_request
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
 
 
@@ -152,7 +152,9 @@ def version_doubt(directory: Directory, deadlines: Deadlines, submission: Submit
     if not ranks[best].has_time and (course.counts_best or best != LATEST):  # `time_holds` explains the other case.
         path = (version_folder(course, student, best) / lab / TIMESTAMP).relative_to(course.root)
         subject = "The best submission" if course.counts_best else "An earlier submission may count, but it"
-        return f"{subject} has no certain time. Write the time to {path}, and run {command}."
+        is_listed = deadlines.rule(lab, student) and best in (LATEST, history.counted)
+        request = time_request(course, lab) if is_listed else f"Write the time to {path}, and run {command}."
+        return f"{subject} has no certain time. {request}"
     at_least = ranks[best]._replace(value=ranks[best].least_value)
     if any(rank > at_least and rank.last_copy != at_least.last_copy for rank in ranks.values()):
         return unsettled_reason(deadlines, deadlines.account(student).group or [student])

@@ -26,9 +26,15 @@ class GroupTime(NamedTuple):
 def share_times(directory: Directory, lab: str) -> None:
     """Write each new or corrected time into the folders of the group's other members."""
     for time in unshared_times(directory, lab):
-        for folder in time.outdated:
-            replace_file(folder / TIMESTAMP, f"{time.text}\n".encode())
-        directory.session.merge(SharedEntry(time.key, time.text))
+        write_time(directory, time)
+
+
+def write_time(directory: Directory, time: GroupTime) -> None:
+    """Write a time into the folders that lack it, and remember that this has been done."""
+    for folder in time.outdated:
+        folder.mkdir(exist_ok=True)
+        replace_file(folder / TIMESTAMP, f"{time.text}\n".encode())
+    directory.session.merge(SharedEntry(time.key, time.text))
 
 
 def unshared_times(directory: Directory, lab: str) -> Iterator[GroupTime]:

@@ -9,7 +9,7 @@ from datetime import datetime
 from nbgrader.api import SubmittedAssignment
 from sqlalchemy import select
 
-from autograder.grading.course import CourseError
+from autograder.grading.course import Course, CourseError, short_name
 from autograder.grading.gradebook.database import SUBMISSIONS, now, of_lab
 from autograder.grading.gradebook.deadlines import DeadlineRule
 from autograder.grading.gradebook.extensions import matched_deadlines
@@ -20,6 +20,8 @@ from autograder.grading.submissions.canvas_downloads import is_known_late
 from autograder.grading.submissions.history import LATEST, read_history, version_folder
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
 from autograder.grading.submissions.time_record import is_overridden, read_record
+
+TIME_TABLE = "submission-times.csv"
 
 
 def time_range(
@@ -55,6 +57,14 @@ def time_range(
     return None, min(filter(None, [now(), version.seen, graded_at, collected, record.latest if record else None]))
 
 
+def time_request(course: Course, lab: str) -> str:
+    """Return the sentence that asks for a time that is not certain."""
+    command = f"`ds101 grade {short_name(lab)}`"
+    if (course.root / TIME_TABLE).exists():
+        return f"Enter the time in {TIME_TABLE}, and run {command}."
+    return f"Run {command}, which lists it in {TIME_TABLE}."
+
+
 def record_collection(directory: Directory, upload: Upload, earlier: datetime | None = None) -> datetime:
     """Record that an upload's files were collected now or at an earlier time, and return the first time on record."""
     key = (upload.lab, upload.number, upload.attachment, upload.fingerprint)
@@ -82,8 +92,8 @@ def has_timestamp(directory: Directory, upload: Upload) -> bool:
 def late_note(directory: Directory, upload: Upload) -> str:
     """Return what `ds101 collect` says about an upload that Canvas marked late."""
     if has_timestamp(directory, upload):  # Canvas shows the latest attempt's time, which must not replace this one.
-        return f"Canvas marked it LATE, and {TIMESTAMP} already has its time"
-    request = f"Canvas marked it LATE, so put the submission time in {TIMESTAMP}"
+        return "Canvas marked it LATE, and its time has been entered"
+    request = "Canvas marked it LATE"
     try:
         deadlines = matched_deadlines(directory.course, directory.session)
         rules = [deadlines.rule(upload.lab, owner) for owner in upload.owners]

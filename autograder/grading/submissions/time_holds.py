@@ -21,10 +21,11 @@ from autograder.grading.submissions.attempts import UNKNOWN
 from autograder.grading.submissions.best_version import version_doubt
 from autograder.grading.submissions.group_times import unshared_times
 from autograder.grading.submissions.history import read_history, version_folder
-from autograder.grading.submissions.late_uploads import time_range
+from autograder.grading.submissions.late_uploads import time_range, time_request
 from autograder.grading.submissions.lms_times import Change, pending_changes
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
 from autograder.grading.submissions.time_record import TimeRecord, is_overridden, read_record, stated_time
+from autograder.grading.submissions.time_table import entered_times
 
 
 def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> dict[str, str]:
@@ -33,12 +34,13 @@ def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, student
     for change in pending_changes(directory, deadlines, lab):
         changes[change.student].append(change)
     doubts = all_late_holds(directory, deadlines, lab)
-    unshared = {student for time in unshared_times(directory, lab) for student in time.outdated.values()}
+    new_times = [*unshared_times(directory, lab), *entered_times(directory, deadlines, lab)]
+    unwritten = {student for time in new_times for student in time.outdated.values()}
     for submission in submissions_of(directory.session, lab, students):
         time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
-        if submission.student_id in unshared:
-            time_doubt = f"The group's submission time has changed. Run `ds101 grade {short_name(lab)}`."
-        if reason := version_doubt(directory, deadlines, submission) or time_doubt:
+        if submission.student_id in unwritten:
+            doubts[submission.student_id] = f"The submission time has changed. Run `ds101 grade {short_name(lab)}`."
+        elif reason := version_doubt(directory, deadlines, submission) or time_doubt:
             doubts[submission.student_id] = reason
     return doubts
 
@@ -88,6 +90,8 @@ def _time_doubt(
         return changed
     if record and record.is_draft and not stated_time(folder):
         return f"Moodle lists the work as a draft. Use `ds101 collect --discard` unless it should count. {write}"
+    if rule:
+        write = time_request(course, lab)
     if record and record.claimed and not is_overridden(folder, record):
         if cost(record.claimed) == cost(record.time):
             return ""
@@ -122,8 +126,8 @@ def _time_doubt(
     problem = f"The submission may be late, and its time is {'unclear' if stated else 'unknown'}. {write}"
     if upload and upload.system == MOODLE and not stated:
         return (
-            f"{problem} Or download the submissions and then Moodle's grading worksheet again, and only then run "
-            f"`ds101 collect {short_name(lab)} ARCHIVE` and `ds101 students WORKSHEET --lab {short_name(lab)}`."
+            f"{problem} Or download the submissions and Moodle's grading worksheet again, and run "
+            f"`ds101 collect {short_name(lab)} ARCHIVE WORKSHEET`."
         )
     return problem
 

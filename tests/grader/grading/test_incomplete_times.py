@@ -100,6 +100,7 @@ def test_a_lost_file_stops_commands_until_it_is_restored_or_emptied(
 def test_times_are_read_in_the_zone_of_the_lab_and_unknown_ones_are_held(course: Course) -> None:
     set_rules(course, NAMED_ZONE)
     times = {"ida": "2020-10-15 10:00 PDT", "ben": "2020-10-13 06:00\r\n", "cy": "", "di": "2020-10-13 06:00 IST"}
+    times["eve"] = "2020-10-11 10:00"  # A class in which everyone is late would be held.
     for student, time in times.items():
         submit_at(course, student, time)
     grade(course)
@@ -153,7 +154,7 @@ def test_grades_of_an_earlier_release_keep_their_times(course: Course) -> None:
 
 def test_late_canvas_work_is_on_time_if_it_was_first_collected_by_the_students_deadline(course: Course) -> None:
     set_rules(course, RULE)
-    assert "put the submission time" in collect_late(course, 15, 3)
+    assert "Enter each one in submission-times.csv" in collect_late(course, 15, 3)
     grade(course)
     assert held(course) == {"ida"}
     set_rules(course, RULE, EXTENSION)

@@ -8,7 +8,7 @@ from unittest.mock import patch
 import grading_course
 import pytest
 from grading_course import LAB, feedback_page, make_course, scores, use_formgrader
-from grading_lms import NOTEBOOK, collect_files, column, enroll, exported, grade, moodle, work
+from grading_lms import NOTEBOOK, collect_files, column, enroll, enter_missing_times, exported, grade, moodle, work
 from nbgrader.api import Gradebook
 
 from autograder.grading.course import Course
@@ -116,12 +116,12 @@ def test_free_days_move_the_cutoff_and_are_spent_only_on_the_upload_that_counts(
 def test_a_late_canvas_upload_is_held_until_its_time_shows_which_one_counts(course: Course) -> None:
     for name, points in {"5001_900": 1, "LATE_5001_901": 4, "LATE_5001_902": 3}.items():
         collect_files(course, {f"voglida_{name}_{NOTEBOOK}": points}, "5001=ida")
-    for folder, day in (("ida", 15), (".replaced/ida/lab01-framing.2", 13)):
+    for version, day in (("version 3", 15), ("version 2, replaced", 13)):
         grade(course)
-        path = f"submitted/{folder}/{LAB}/timestamp.txt"
         assert final(course) == "held"
-        assert f"Write the time to {path}" in holds(Term(course), LAB)[0].replace("STUDENT", "ida").replace("\\", "/")
-        (course.root / path).write_text(f"2020-10-{day} 09:00 UTC", encoding="utf-8")
+        assert "Enter the time in submission-times.csv" in column(exported(course), "student", "lab01_open")["ida"]
+        (row,) = enter_missing_times(course.root, lambda _, day=day: f"Oct {day} at 9am")
+        assert row["upload"].startswith(version)
     grade(course)
     assert final(course) == "2"
 

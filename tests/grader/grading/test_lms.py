@@ -83,7 +83,7 @@ def test_a_canvas_archive_is_collected_under_the_gradebooks_student_ids(course: 
     names = [f"leeada_LATE_4711_99_{LAB}.ipynb", f"kimben_4712_98_{LAB}-1.ipynb", f"kimben_4713_97_{LAB}.ipynb"]
     lines = collect_files(course, dict.fromkeys(names, b"{}"))
     assert submissions(course.root / "submitted", LAB) == ["ada7", "kimben 4712", "kimben 4713"]
-    assert lines[0] == f"ada7: {LAB}.ipynb. Canvas marked it LATE, so put the submission time in timestamp.txt"
+    assert lines[0] == f"ada7: {LAB}.ipynb. Canvas marked it LATE"
     for path in (course.root / "submitted").rglob("*.ipynb"):
         submit(course, path.parents[1].name)
     run(course)
@@ -99,9 +99,9 @@ def test_collect_does_not_ask_to_replace_the_time_of_the_same_work(course: Cours
     collect_files(course, {f"ada_LATE_4711_97_{LAB}.ipynb": 3})
     (course.folder("submitted") / "ada" / LAB / "timestamp.txt").write_text("2020-01-02 10:00 UTC", encoding="utf-8")
     [line] = collect_files(course, {f"ada_LATE_4711_98_{LAB}.ipynb": 3})
-    assert line.endswith("Canvas marked it LATE, and timestamp.txt already has its time")
+    assert line.endswith("Canvas marked it LATE, and its time has been entered")
     [line] = collect_files(course, {f"ada_LATE_4711_99_{LAB}.ipynb": 4})
-    assert line.endswith("put the submission time in timestamp.txt")
+    assert line.endswith("Canvas marked it LATE")
 
 
 def test_collect_says_that_an_extension_in_canvas_does_not_lift_a_penalty(course: Course) -> None:

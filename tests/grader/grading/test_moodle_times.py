@@ -5,7 +5,7 @@ import time
 
 import pytest
 from grading_course import LAB
-from grading_lms import NOTEBOOK, collect_files, enroll, exported, grade, moodle, placed, work
+from grading_lms import NOTEBOOK, collect_files, enroll, enter_missing_times, exported, grade, moodle, placed, work
 
 from autograder.grading.course import Course, CourseError
 from autograder.grading.lms.placement import Outcome
@@ -59,7 +59,10 @@ def graded(course: Course) -> str:
 
 
 def write_time(course: Course, reason: str, text: str) -> None:
-    (course.root / re.search(r"Write the time to (\S+),", reason)[1]).write_text(text, encoding="utf-8")
+    if "Enter the time in submission-times.csv" in reason:
+        enter_missing_times(course.root, lambda _: text)
+    else:
+        (course.root / re.search(r"Write the time to (\S+),", reason)[1]).write_text(text, encoding="utf-8")
 
 
 @pytest.mark.slow
@@ -113,7 +116,7 @@ def test_both_steps_clear_the_hold_of_a_time_that_may_be_another_uploads(course:
     assert "submission time" not in archive(course, 4)[0]
     worksheet(course, 15)
     reason = graded(course)
-    assert "download the submissions and then Moodle's grading worksheet again" in reason
+    assert "download the submissions and Moodle's grading worksheet again" in reason
     if step == "download":
         download(course, 4, 15)
     else:

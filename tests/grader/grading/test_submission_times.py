@@ -169,7 +169,8 @@ def test_forged_times_are_held_until_the_instructor_settles_them(course: Course)
     expected |= {"honest": ("4", "no"), "abroad": ("4", "no"), "late": ("2", "no"), "future": ("2", "no")}
     expected["linked"] = ("0", "yes")
     assert collect_and_grade(course) == expected
-    assert f"submitted/stamp/{LAB}/timestamp.txt" in column(exported(course), "student", "lab01_open")["stamp"]
+    assert "submission-times.csv" in column(exported(course), "student", "lab01_open")["stamp"]
+    assert "lab01,stamp," in (course.root / "submission-times.csv").read_text(encoding="utf-8")
     warnings = holds(Term(course), LAB)
     assert re.search(rf"The grade of [\w, ]*\bstamp\b[\w, ]* in {LAB} is held", "\n".join(warnings))
 

@@ -5,6 +5,8 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
+from grading_lms import enter_missing_times
+
 from grade_histories import driver, lms_files
 from grade_histories.cells import Cell
 from grade_histories.model import Upload, Work
@@ -93,14 +95,18 @@ class SubmissionSteps(World):
         self._use(download, lms_files.WORKSHEET)
 
     def times(self):
-        """Write the true time to each timestamp.txt that the export asks for."""
+        """Write the true time to each row of the table and each timestamp.txt that the export asks for."""
         grades, messages = self.read_export()
+        if Path("submission-times.csv").exists():
+            enter_missing_times(Path(), self._time_for_row)
         for student, grade in grades.items():
             lines = [line for line in messages.splitlines() if re.search(rf"\b{student}\b", line)]
             for path in set(
                 re.findall(rf"submitted/\S+/{self.name}\S*/timestamp\.txt", " ".join([grade.reason, *lines]))
             ):
-                self._write_time(student, Path(path.replace("STUDENT", student)))
+                file = Path(path.replace("STUDENT", student))
+                if time := self._true_time(student, file.parent):
+                    file.write_text(f"{time:%Y-%m-%d %H:%M} UTC\n", encoding="utf-8")
 
     def grade(self, *options):
         if "--all-late" in self.ds101(f"grade {self.name} --yes {' '.join(options)}"):
@@ -166,12 +172,23 @@ class SubmissionSteps(World):
                 submission = self.lab.submissions[student]
                 submission.timed |= {upload for upload in uploads if upload.work not in submission.timed_by_hand}
 
-    def _write_time(self, student, path):
+    def _time_for_row(self, row):
+        if row["lab"] != self.name:
+            return ""
+        _, _, earlier = row["upload"].partition("submitted/")
+        students = row["student"].split(", ")
+        times = [self._true_time(student, Path("submitted", earlier or student, self.name)) for student in students]
+        return f"{times[0]:%b %d at %I:%M%p}" if times[0] else ""
+
+    def _true_time(self, student, folder):
+        """Return the time of the work in a folder, which the instructor is about to enter."""
         submission = self.submission_of(student)
-        work = driver.work_in_folder(self.name, path.parent)
-        if copies := [upload for upload in submission.collected if upload.work == work]:
-            self.log(f"Writing day {min(copies).day} to {path}")
-            path.write_text(f"{lms_files.time_of(min(copies)):%Y-%m-%d %H:%M} UTC\n", encoding="utf-8")
-            submission.timed.add(min(copies))
-            submission.timed_by_hand.add(work)
-            self.forget_finals(student)
+        work = driver.work_in_folder(self.name, folder)
+        copies = [upload for upload in submission.collected if upload.work == work]
+        if not copies:
+            return None
+        self.log(f"Entering day {min(copies).day} for {folder}")
+        submission.timed.add(min(copies))
+        submission.timed_by_hand.add(work)
+        self.forget_finals(student)
+        return lms_files.time_of(min(copies))
