@@ -94,7 +94,6 @@ def _files(archive: ZipFile, strays: Outcome) -> Files:
         if not parts or not parts[-1] or ".ds101-counterexamples" in parts:  # `check` saves those next to a notebook.
             continue
         if "__MACOSX" in parts or parts[-1] == ".DS_Store":
-            strays.append(f"{printable(original)}: ignored, because it is macOS metadata.")
             continue
         path = "/".join(parts).lstrip("/")
         while path in files:  # A zip file can have two entries with the same name.

@@ -1,6 +1,7 @@
 """Extend each upload to the submitter's group, as listed by `ds101 groups`."""
 
 import shlex
+from operator import attrgetter
 from typing import NamedTuple
 
 from autograder.grading.course import short_name
@@ -29,8 +30,9 @@ def extend_to_groups(directory: Directory, lab: str, matches: dict[Upload, Match
     lab_matches = {upload: match for upload, match in matches.items() if upload.lab == lab}
     holders = {owner for upload in lab_matches for owner in upload.owners}
     undecided = {student for match in lab_matches.values() for student in match.candidates}
+    upload_of = {owner: upload for upload, match in lab_matches.items() for owner in match.owners}
     for name, members in (directory.declared_groups(lab) or {}).items():
-        uploads = [upload for upload, match in lab_matches.items() if set(match.owners) & set(members)]
+        uploads = sorted({upload_of[member] for member in members if member in upload_of}, key=attrgetter("number"))
         owners = {owner for upload in uploads for owner in lab_matches[upload].owners}
         if (
             not uploads

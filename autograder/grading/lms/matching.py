@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable
 from sqlalchemy import select
 
 from autograder.grading.course import CourseError, short_name
-from autograder.grading.gradebook.identity import Directory, Membership, Upload, numeric_lms_id
+from autograder.grading.gradebook.identity import Directory, Membership, Receipt, Upload, numeric_lms_id
 from autograder.grading.lms.brightspace_names import SEPARATOR
 from autograder.grading.lms.group_matching import Match, extend_to_groups
 from autograder.grading.lms.name_matching import NameMatcher, personal_id
@@ -102,9 +102,14 @@ class _Matcher:
         self.participants = directory.participants()
         self.index = StudentIndex(directory)
         self.declared = {lab: directory.declared_groups(lab) for lab in {upload.lab for upload in directory.uploads}}
-        self.submitters = {
-            upload: receipt.submitters for upload in directory.uploads if (receipt := directory.receipt(upload))
+        self.declared_names: dict[tuple[str, str], list[str]] = defaultdict(list)  # by lab and `name_key`
+        for lab, groups in self.declared.items():
+            for name in groups or ():
+                self.declared_names[lab, name_key(name)].append(name)
+        stated = {
+            (row.lab, row.system, row.number): row.submitters for row in directory.session.scalars(select(Receipt))
         }
+        self.submitters = {each: stated.get((each.lab, each.system, each.number), []) for each in directory.uploads}
         self.assignments = {
             lab: self.index.shared_assignments((each.name for each in directory.uploads if each.lab == lab), lab)
             for lab in {upload.lab for upload in directory.uploads if upload.system == FOLDER}
@@ -200,8 +205,10 @@ class _Matcher:
         return self.index.by_repository(upload.name, upload.lab, self.assignments[upload.lab])
 
     def _is_group_name(self, upload: Upload) -> bool:
-        names = [*(self.declared[upload.lab] or ()), *self.groups.get(upload.lab, ()), *self.groups.get("", ())]
-        return name_key(upload.name) in map(name_key, names)
+        key = name_key(upload.name)
+        return (upload.lab, key) in self.declared_names or any(
+            key in self.groups.get(lab, ()) for lab in (upload.lab, "")
+        )
 
     def _unknown_members(self, upload: Upload) -> str:
         """Describe the members of a Gradescope group who get no grade because they cannot be identified."""
@@ -219,11 +226,11 @@ class _Matcher:
         if upload.system == BRIGHTSPACE and not self._is_group_name(upload):
             group = upload.name.rpartition(SEPARATOR)[0] or upload.name  # The submitter's name follows the group's.
         key, declared = name_key(group), self.declared[upload.lab]
-        named = [members for name, members in (declared or {}).items() if key and name_key(name) == key]
-        if len(named) > 1:  # "Team 1.1" and "Team 11" have the same key.
-            named = [members for name, members in (declared or {}).items() if name == group]
-        if named:
-            return named[0]
+        names = self.declared_names.get((upload.lab, key), [])
+        if len(names) > 1:  # "Team 1.1" and "Team 11" have the same key.
+            names = [name for name in names if name == group]
+        if declared and key and names:
+            return declared[names[0]]
         if upload.lab in self.groups:
             return self.groups[upload.lab].get(key, [])
         members = self.groups.get("", {}).get(key, [])

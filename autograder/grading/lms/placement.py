@@ -1,7 +1,7 @@
 """Put every submission under the student it belongs to. `students`, `collect` and `grade` all call `reconcile`."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from autograder.grading.course import Course, CourseError
@@ -12,6 +12,8 @@ from autograder.grading.gradebook.student_lookup import StudentLookup
 from autograder.grading.lms.group_matching import Match, is_unrecorded_copy
 from autograder.grading.lms.match_questions import accept_proposals, format_advice, format_table
 from autograder.grading.lms.matching import match_uploads
+from autograder.grading.lms.repository_names import is_generic
+from autograder.grading.lms.student_index import StudentIndex
 from autograder.grading.lms.worksheets import assign_worksheets
 from autograder.grading.parsing.archive_names import BRIGHTSPACE, CANVAS, FOLDER, short_number
 from autograder.grading.parsing.names import display_name, safe_id
@@ -97,8 +99,8 @@ def reconcile(directory: Directory, outcome: Outcome, accepted_lab: str = "") ->
     return matches
 
 
-def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
-    """Offer the proposed matches, report the questions that remain, and set the submission times."""
+def conclude(directory: Directory, outcome: Outcome, ask: Ask | None, only_lab: str = "") -> None:
+    """Offer the proposed matches, report the questions that remain, and set the times of one lab or of all."""
     matches = match_uploads(directory)
     questions = {upload: match for upload, match in matches.items() if match.candidates}
     directory.session.commit()  # Do not keep the gradebook locked while waiting.
@@ -114,11 +116,11 @@ def conclude(directory: Directory, outcome: Outcome, ask: Ask | None) -> None:
     for match in matches.values():
         if match.problem:
             outcome.problem(match.problem)
-    for lab in directory.course.labs():
+    for lab in [only_lab] if only_lab else directory.course.labs():
         for problem in copy_within_groups(directory, lab):
             outcome.problem(problem)
     try:
-        apply_submission_times(directory)
+        apply_submission_times(directory, only_lab)
     except CourseError as error:  # An invalid deadlines.csv must not hide the report of what has been done.
         outcome.problem(str(error))
 
@@ -140,6 +142,22 @@ def discard(directory: Directory, upload: Upload, outcome: Outcome) -> None:
     for owner in upload.owners:
         remove_if_unused(directory, owner)
     session.commit()
+
+
+def assign_holders(directory: Directory, lab: str, uploads: Sequence[Upload], matches: Mapping[Upload, Match]) -> None:
+    """Give each new upload to its owners if nothing is in the way, and otherwise to a placeholder."""
+    labs, index = directory.course.labs(), StudentIndex(directory)
+    held = {owner for upload in directory.uploads if upload.lab == lab for owner in upload.owners}
+    by_hand = set(submissions(directory.course.folder("submitted"), lab, labs, skip=held))
+    occupied = held | by_hand | {submission.student_id for submission in submissions_of(directory.session, lab)}
+    is_tidy = all(map(directory.is_listed, by_hand))  # An unlisted student's files may be an upload's earlier version.
+    for upload in uploads:
+        if is_tidy and matches[upload].owners and occupied.isdisjoint(matches[upload].owners):
+            upload.owners = list(matches[upload].owners)
+        else:
+            # Files that were put into submitted/ by hand under such a name may be another student's.
+            is_vague = is_generic(upload.name, labs) or len(index.by_name(upload.name)) > 1
+            upload.owners = [placeholder_for(directory, upload, may_reuse=not is_vague)]
 
 
 def placeholder_for(directory: Directory, upload: Upload, *, may_reuse: bool = True) -> str:
@@ -230,10 +248,12 @@ def _place(directory: Directory, upload: Upload, owners: Sequence[str], outcome:
 def _merge_placeholders(directory: Directory, outcome: Outcome) -> None:
     """Move submissions that did not come from `collect`, such as folders made by hand, to their listed students."""
     course = directory.course
-    labs = course.labs()
-    folders = {student for lab in labs for student in submissions(course.folder("submitted"), lab, labs)}
+    labs, listed = course.labs(), {student.id for student in directory.listed()}
+    folders = {student for lab in labs for student in submissions(course.folder("submitted"), lab, labs, skip=listed)}
     held = {(upload.lab, owner) for upload in directory.uploads for owner in upload.owners}
-    for source, target in _same_students(directory, folders, {owner for _, owner in held}).items():
+    if same := _same_students(directory, folders, {owner for _, owner in held}):
+        folders = {student for lab in labs for student in submissions(course.folder("submitted"), lab, labs)}
+    for source, target in same.items():
         if source.casefold() == target.casefold() and target not in folders and source in folders:
             # The folder keeps its name, because nbgrader's exchange would create it again and sends feedback to it.
             directory.change_id(target, source)
@@ -255,11 +275,11 @@ def _merge_placeholders(directory: Directory, outcome: Outcome) -> None:
 def _register_named_folders(directory: Directory, outcome: Outcome) -> None:
     """Record each folder that was made by hand under a student's full name as an upload, which can be confirmed."""
     course, index = directory.course, StudentLookup(directory)
-    labs = course.labs()
+    labs, listed = course.labs(), {student.id for student in directory.listed()}
     held = {(upload.lab, owner) for upload in directory.uploads for owner in upload.owners}
     for lab in labs:
-        for name in submissions(course.folder("submitted"), lab, labs):
-            if (lab, name) in held or directory.is_listed(name) or " " not in name or not index.by_name(name):
+        for name in submissions(course.folder("submitted"), lab, labs, skip=listed):
+            if (lab, name) in held or " " not in name or not index.by_name(name):
                 continue
             if earlier := directory.session.get(Upload, (lab, FOLDER, short_number(name))):
                 outcome.problem(_format_conflict(lab, name, earlier.owners[0]))

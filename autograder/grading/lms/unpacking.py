@@ -98,9 +98,12 @@ def unpack(
         OSError: The folder cannot be written.
     """
     result, reasons, remaining_bytes = Unpacked([], []), [], MAX_BYTES
+    excess: list[str] = []
     by_age = sorted(entries, key=lambda entry: entry.name.attachment)
     newest = {_upload_name(name.path, notebooks): name for _, name in by_age}
-    for info, name in sorted(entries, key=lambda entry: not is_notebook(entry.name.path)):
+    for info, name in sorted(
+        entries, key=lambda entry: (not is_notebook(entry.name.path), not _may_be_work(entry.name.path))
+    ):
         parts = _safe_parts(name.path)
         shown, latest = "/".join(parts), newest[_upload_name(name.path, notebooks)]
         if {TIMESTAMP, TIME_RECORD, SKIPPED} & {part.casefold() for part in parts}:
@@ -110,18 +113,24 @@ def unpack(
         if latest.attachment > name.attachment and is_notebook(shown) and is_for_lab:
             result.skipped.append(f"{shown} was ignored, because {printable(latest.path)} was uploaded later.")
             continue
+        if len(result.files) >= MAX_FILES:
+            excess.append(shown)
+            continue
         limit = min(remaining_bytes, MAX_RAW_NOTEBOOK_BYTES if is_notebook(shown) else MAX_FILE_BYTES)
         if info.file_size > limit:
             problem = f"is too large ({info.file_size:,} bytes, and the limit is {limit:,})"
-        elif len(result.files) >= MAX_FILES:
-            problem = f"exceeds the limit of {MAX_FILES} files"
         else:
             problem = _extract(archive, info, folder, parts, result.files)
             remaining_bytes -= info.file_size
         if problem:
             result.skipped.append(f"{shown} {problem} and was not collected.")
-            if is_notebook(shown) or shown.casefold().endswith(".zip"):
+            if _may_be_work(shown):
                 reasons.append(result.skipped[-1])
+    if excess:
+        others = f" and {len(excess) - 1:,} more" if len(excess) > 1 else ""
+        result.skipped.append(f"Not collected, because of the limit of {MAX_FILES:,} files: {excess[0]}{others}.")
+        if _may_be_work(excess[0]):
+            reasons.append(result.skipped[-1])
     if reasons:
         (folder / SKIPPED).write_text(" ".join(reasons[:5]), encoding="utf-8")
     return result
@@ -137,6 +146,10 @@ def temporary_copy(
         folder.mkdir()
         unpack(archive, entries, folder, lab, notebooks)
         yield folder
+
+
+def _may_be_work(path: str) -> bool:
+    return is_notebook(path) or path.casefold().endswith(".zip")
 
 
 def _upload_name(path: str, notebooks: Sequence[str]) -> str:

@@ -46,14 +46,14 @@ class Change(NamedTuple):
     new: TimeRecord
 
 
-def apply_submission_times(directory: Directory) -> None:
+def apply_submission_times(directory: Directory, only_lab: str = "") -> None:
     """Write the times that the observations imply. A timestamp that the instructor wrote is never overwritten.
 
     Raises:
         CourseError: `deadlines.csv` is invalid.
         OSError: A timestamp cannot be written.
     """
-    for lab in sorted({upload.lab for upload in directory.uploads}):
+    for lab in sorted({upload.lab for upload in directory.uploads if only_lab in ("", upload.lab)}):
         changes = list(pending_changes(directory, matched_deadlines(directory.course, directory.session), lab))
         for change in (change for change in changes if change.is_counted):
             for submission in submissions_of(directory.session, lab, change.student):

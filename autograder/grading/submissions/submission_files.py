@@ -106,12 +106,13 @@ class Submitted:
         self.timestamp = next((self.timestamps[folder] for folder in folders if folder in self.timestamps), "")
 
 
-def submissions(submitted: Path, lab: str, labs: Collection[str] = ()) -> list[str]:
+def submissions(submitted: Path, lab: str, labs: Collection[str] = (), skip: Collection[str] = ()) -> list[str]:
     """Return the sorted IDs of the students who have submitted a lab. See also `invalid_folders`.
 
     A folder that is named after another of the course's `labs` does not count, however similar the names are.
+    The folders of the students in `skip` are not read.
     """
-    return sorted(name for name in _folders_with(submitted, lab, labs) if _is_student_id(name))
+    return sorted(name for name in _folders_with(submitted, lab, labs, skip) if _is_student_id(name))
 
 
 def invalid_folders(submitted: Path, lab: str) -> list[str]:
@@ -234,12 +235,12 @@ def _entries(names: Iterable[str], lab: str, labs: Collection[str]) -> list[str]
     ]
 
 
-def _folders_with(submitted: Path, lab: str, labs: Collection[str] = ()) -> Iterator[str]:
+def _folders_with(submitted: Path, lab: str, labs: Collection[str] = (), skip: Collection[str] = ()) -> Iterator[str]:
     try:
         names = os.listdir(submitted) if submitted.is_dir() else []
     except PermissionError:
         raise CourseError(f"You do not have permission to read {submitted}. Check its permissions.") from None
-    return (name for name in names if name not in NOT_STUDENTS and _contains(submitted / name, lab, labs))
+    return (name for name in set(names).difference(NOT_STUDENTS, skip) if _contains(submitted / name, lab, labs))
 
 
 def _contains(folder: Path, lab: str, labs: Collection[str]) -> bool:
