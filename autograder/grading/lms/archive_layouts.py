@@ -88,18 +88,22 @@ def read_submissions(
 
 def _files(archive: ZipFile, strays: Outcome) -> Files:
     files: Files = {}
+    metadata = []
     for info in archive.infolist():
         original = entry_path(info)
         parts = [part for part in unicodedata.normalize("NFC", original).replace("\\", "/").split("/") if part != "."]
         if not parts or not parts[-1] or ".ds101-counterexamples" in parts:  # `check` saves those next to a notebook.
             continue
         if "__MACOSX" in parts or parts[-1] == ".DS_Store":
+            metadata.append(printable(original))
             continue
         path = "/".join(parts).lstrip("/")
         while path in files:  # A zip file can have two entries with the same name.
             stem, dot, extension = path.rpartition(".")
             path = f"{stem} (2).{extension}" if dot and "/" not in extension else f"{path} (2)"
         files[path] = info
+    if metadata:
+        strays.append(f"Ignored macOS's metadata, such as {metadata[0]}.")
     return files
 
 
