@@ -6,7 +6,7 @@ from datetime import datetime
 from nbgrader.api import Assignment, SubmittedAssignment
 from sqlalchemy import select
 
-from autograder.grading.course import Course, short_name
+from autograder.grading.course import Course, lab_argument
 from autograder.grading.gradebook.database import graded_before
 from autograder.grading.gradebook.deadlines import FILE, DeadlineRule, Deadlines
 from autograder.grading.gradebook.extensions import matched_deadlines
@@ -19,7 +19,7 @@ from autograder.grading.submissions.late_uploads import time_range
 
 def all_late_holds(directory: Directory, deadlines: Deadlines, lab: str) -> dict[str, str]:
     """Return the reason for each of a lab's grades that waits until the instructor confirms the deadline."""
-    advice = f"Correct {FILE}, or if that date is right, run `ds101 grade {short_name(lab)} --all-late`."
+    advice = f"Correct {FILE}, or if that date is right, run `ds101 grade {lab_argument(lab)} --all-late`."
     return {
         student: f"{_observation(rule)} {advice}"
         for rule, students in _missed_deadlines(directory, deadlines, lab)

@@ -9,7 +9,7 @@ from datetime import datetime
 from nbgrader.api import SubmittedAssignment
 from sqlalchemy import select
 
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.gradebook.database import SUBMISSIONS, now, of_lab
 from autograder.grading.gradebook.deadlines import DeadlineRule
 from autograder.grading.gradebook.extensions import matched_deadlines
@@ -59,7 +59,7 @@ def time_range(
 
 def time_request(course: Course, lab: str) -> str:
     """Return the sentence that asks for a time that is not certain."""
-    command = f"`ds101 grade {short_name(lab)}`"
+    command = f"`ds101 grade {lab_argument(lab)}`"
     if (course.root / TIME_TABLE).exists():
         return f"Enter the time in {TIME_TABLE}, and run {command}."
     return f"Run {command}, which lists it in {TIME_TABLE}."

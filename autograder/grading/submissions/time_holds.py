@@ -7,7 +7,7 @@ from pathlib import Path
 
 from nbgrader.api import SubmittedAssignment
 
-from autograder.grading.course import Course, short_name
+from autograder.grading.course import Course, lab_argument
 from autograder.grading.gradebook.deadlines import FILE, Deadlines
 from autograder.grading.gradebook.identity import Directory
 from autograder.grading.gradebook.late_penalty import lateness
@@ -39,7 +39,7 @@ def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, student
     for submission in submissions_of(directory.session, lab, students):
         time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
         if submission.student_id in unwritten:
-            doubts[submission.student_id] = f"The submission time has changed. Run `ds101 grade {short_name(lab)}`."
+            doubts[submission.student_id] = f"The submission time has changed. Run `ds101 grade {lab_argument(lab)}`."
         elif reason := version_doubt(directory, deadlines, submission) or time_doubt:
             doubts[submission.student_id] = reason
     return doubts
@@ -80,7 +80,7 @@ def _time_doubt(
         moment = current_time(directory.session, submission, rule, text)
         return cost(moment) == cost(submission.timestamp)
 
-    history, command = read_history(course, student, lab), f"`ds101 grade {short_name(lab)}`"
+    history, command = read_history(course, student, lab), f"`ds101 grade {lab_argument(lab)}`"
     folder = version_folder(course, student, history.counted) / lab
     path = f"{course.folder('submitted').name}/{history.counted or student}/{lab}/{TIMESTAMP}"
     write = f"Write the time to {path}, and run {command}."
@@ -127,7 +127,7 @@ def _time_doubt(
     if upload and upload.system == MOODLE and not stated:
         return (
             f"{problem} Or download the submissions and Moodle's grading worksheet again, and run "
-            f"`ds101 collect {short_name(lab)} ARCHIVE WORKSHEET`."
+            f"`ds101 collect {lab_argument(lab)} ARCHIVE WORKSHEET`."
         )
     return problem
 

@@ -21,10 +21,15 @@ from ds101 import __version__
 from ds101.labs.specification import find_lab
 
 SCREEN_LINES = 30
+MAX_WORDS = 1500
 NOTEBOOK = f"{LAB}.ipynb"
+GRADEBOOK = """Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (7)
+    Points Possible,,,,,36.00
+"Lee, Ada",1,,ada,A,
+"Kim, Bob",2,,bob,A,
+"""
 INSTRUCTORS_FILES = {
     ".gitignore",
-    "deadlines.csv",
     "ds101-course.json",
     "my-labs/README.md",
     "my_course.py",
@@ -101,14 +106,15 @@ def write_submissions(path, released, mutant):
     half = solved(nbformat.reads(released.decode(), 4), reference, {"encode", "decoder"})
     correct = solved(half, reference, {"exchange", "serve"})
     with ZipFile(path, "w") as archive:
-        archive.writestr(f"ada/{NOTEBOOK}", nbformat.writes(correct))
-        archive.writestr(f"bob/{NOTEBOOK}", nbformat.writes(mutated(half, mutant)))
+        archive.writestr(f"leeada_1_11_{NOTEBOOK}", nbformat.writes(correct))
+        archive.writestr(f"kimbob_2_12_{NOTEBOOK}", nbformat.writes(mutated(half, mutant)))
 
 
 def test_the_first_graded_lab_fits_on_one_screen():
     assert len(first_screen().splitlines()) < SCREEN_LINES
-    commands = re.findall(r"^ds101 (\w+)", "".join(scripts(first_screen())), re.M)
-    assert commands == ["init", "doctor", "release", "collect", "grade", "answers", "feedback", "export"]
+    commands = re.findall(r"^ds101 ([\w-]+)", "".join(scripts(first_screen())), re.M)
+    assert commands == ["init", "doctor", "release", "collect", "grade", "import-grades", "feedback", "export"]
+    assert len((ROOT / "autograder/README.md").read_text(encoding="utf-8").split()) <= MAX_WORDS
 
 
 @pytest.mark.in_ci("git")
@@ -140,9 +146,11 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, w
 
     mutant = mutant_named("lab01", "one message per call")
     write_submissions(course / "submissions.zip", bundle[f"labs/{LAB}/{NOTEBOOK}"], mutant)
-    output = run(environment, grading, course)
+    write(course / "gradebook.csv", GRADEBOOK)
+    # The written answers are blank, so there is no grading page whose file could be imported.
+    output = run(environment, re.sub(r"ds101 import-grades .*\n", "", grading), course)
     assert "2 submissions, 2 graded now." in output
-    assert (course / "marks-lab01-answers.html").is_file()
+    assert (course / "feedback-lab01-canvas.zip").is_file()
     assert "without the sandbox" not in output
 
     properties = find_lab("lab01").properties
@@ -151,7 +159,7 @@ def test_the_guide_leads_from_an_empty_folder_to_a_grade_file(source, git_url, w
     lost = sum(checked.points for checked in properties if checked.title in {*mutant.breaks, *unsolved})
     assert 0 < lost < total
     with (course / "grades.csv").open(encoding="utf-8-sig") as file:
-        grades = {row["student"]: float(row["lab01_final"]) for row in csv.DictReader(file)}
+        grades = {row["SIS Login ID"]: float(row["Lab 1 (7)"]) for row in csv.DictReader(file)}
     assert grades == {"ada": total, "bob": total - lost}
     for student, grade in grades.items():
         page = (course / "feedback" / student / LAB / f"{LAB}.html").read_text(encoding="utf-8")
@@ -180,7 +188,7 @@ def test_the_guides_nbgrader_commands_use_the_sandbox_and_accept_a_pasted_cell_a
     notebook.cells.insert(0, nbformat.v4.new_code_cell(SPY.format(list(map(str, [*private, ROOT / "tests"])))))
     path = write(course / "submitted/ada" / LAB / NOTEBOOK, nbformat.writes(notebook))
     path.with_name("timestamp.txt").write_text("Oct 13, 2026 9:00am Europe/Berlin\r\n", encoding="utf-16")
-    (commands,) = scripts(section("autograder/README.md", "Grade with nbgrader"))
+    (commands,) = scripts(section("docs/instructors/grading.md", "Grade with nbgrader"))
     environment = os.environ | {"PATH": f"{sys.prefix}/bin{os.pathsep}{os.environ['PATH']}"}
 
     subprocess.run(["sh", "-ec", f"{commands}nbgrader export"], cwd=course, env=environment, check=True)
