@@ -12,7 +12,7 @@ from autograder.grading.course import Course, CourseError, lab_argument, short_n
 from autograder.grading.files.folders import replacing
 from autograder.grading.gradebook.database import RecordedSubmission
 from autograder.grading.gradebook.identity import open_directory
-from autograder.grading.gradebook.nbgrader_scores import submissions_of
+from autograder.grading.gradebook.nbgrader_scores import submissions_with_grades
 from autograder.grading.lms.export import current_grades
 from autograder.grading.lms.feedback_names import RECIPIENTS, Recipients, name_pages
 from autograder.grading.lms.lms_tables import LabGrade
@@ -23,6 +23,7 @@ from autograder.grading.reports.feedback import select_students, write_pages
 from autograder.grading.reports.feedback_files import group_pages
 from autograder.grading.reports.returned_pages import record_pages
 from autograder.grading.submissions.finality import NOT_REVIEWED, UNGRADED, Term
+from autograder.grading.submissions.submission_files import submissions
 from ds101.text import plural
 
 INSTRUCTIONS = {
@@ -81,8 +82,11 @@ def write_archive(
         wanted = select_students(grades, students, lab)
         with open_directory(course) as directory:
             unconfirmed = unconfirmed_holders(directory, [lab])
-            recipients = RECIPIENTS[system](directory, lab, sorted(grades))
-            results = {row.student_id: _result(row, recorded[lab]) for row in submissions_of(directory.session, lab)}
+            # A participant number is certain only if no one in the whole class has a claim to it.
+            submitters = {*grades, *submissions(course.folder("submitted"), lab, course.labs())}
+            recipients = RECIPIENTS[system](directory, lab, sorted(submitters))
+            graded = submissions_with_grades(directory.session, lab, list(grades))
+            results = {row.student_id: _result(row, recorded[lab]) for row in graded}
         wanted = wanted.union(*(members for members in recipients.files.values() if not wanted.isdisjoint(members)))
         pages = write_pages(term, lab, out, wanted if students else ())
         question = f"The owner is not confirmed. Run `ds101 collect {lab_argument(lab)}` with --yes or --match."

@@ -27,9 +27,14 @@ def feedback(course: Course, name: str, out: Console, students: Sequence[str] = 
         wanted = select_students([row.student_id for row in submissions_of(session, lab)], students, lab)
     term = term or Term(course)
     pages = write_pages(term, lab, out, wanted if students else ())
+    standings = term.grades(lab)
+    held = {student: standings[student].explanation for student in pages if not standings[student].is_final}
+    for reason in dict.fromkeys(held.values()):
+        names = [student for student in held if held[student] == reason]
+        out.print(plain(NOT_FINAL.format(listed(names), reason)), soft_wrap=True)
     for advice in record_pages(term, lab, pages, ([student] for student in pages), "", is_selection=bool(students)):
         out.print(plain(advice), soft_wrap=True)
-    return all(student in pages or term.grades(lab)[student].is_withheld for student in wanted)
+    return all(student in pages or standings[student].is_withheld for student in wanted)
 
 
 def select_students(known: Collection[str], students: Sequence[str], lab: str) -> set[str]:
@@ -55,7 +60,6 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
     students = [student for student in graded if not only or student in only]
     if not graded:
         raise CourseError(f"{lab} has no grades yet. Run `ds101 grade {lab_argument(lab)}` first.")
-    held = {student: standings[student].explanation for student in students if not standings[student].is_final}
     notices: list[str] = []
     converted, errors = generate_pages(term, lab, only, notices.append)
     columns = (Column(header, overflow="fold") for header in ("Student", "Score", "Penalty", "Feedback"))
@@ -68,12 +72,9 @@ def write_pages(term: Term, lab: str, out: Console, only: Collection[str] = ()) 
         missing = f"Missing ({errors.get(student, 'no graded notebook')}). Regrade this submission."
         location = WITHHELD if standings[student].is_withheld else paths or missing
         points = (standings[student].final, standings[student].penalty)
-        score = ("not final", "") if student in held else map(format_points, points)
+        score = map(format_points, points) if standings[student].is_final else ("not final", "")
         table.add_row(plain(student), *score, plain(location))
     out.print(table)
-    for reason in dict.fromkeys(held.values()):
-        names = [student for student in held if held[student] == reason]
-        out.print(plain(NOT_FINAL.format(listed(names), reason)), soft_wrap=True)
     for warning in notices:
         out.print(plain(warning), soft_wrap=True)
     return pages

@@ -48,7 +48,7 @@ class Unreturned(NamedTuple):
 def unreturned(term: Term, lab: str) -> Unreturned:
     """Return the students whose page has never been written or would now be different, without rendering any."""
     rows, system = _read_rows(term, lab)
-    digests = _digests(term, lab)
+    digests = _digests(term, lab, term.grades(lab))
     outdated = (digests.keys() & rows.keys()) - _unchanged(rows, digests, is_early=bool(waiting_notice(term, lab)))
     return Unreturned(sorted(digests.keys() - rows.keys()), sorted(outdated), system)
 
@@ -77,7 +77,7 @@ def record_pages(
     if system and system != last_system:
         rows = {}
     is_early = bool(waiting_notice(term, lab))
-    digests = {student: digest for student, digest in _digests(term, lab).items() if student in pages}
+    digests = _digests(term, lab, pages)
     returned = {student for student in _unchanged(rows, digests, is_early=is_early) if rows[student].is_returned}
     due = {student for members in recipients if (digests.keys() & members) - returned for student in members}
     counts_as_returned = is_selection or CLASS not in rows
@@ -117,18 +117,17 @@ def _unchanged(rows: Mapping[str, Any], digests: Mapping[str, str], *, is_early:
     return {student for student in same if is_early or not rows[student].lacks_details}
 
 
-def _digests(term: Term, lab: str) -> dict[str, str]:
-    """Return a hash of the facts on each page that has a final grade."""
+def _digests(term: Term, lab: str, students: Iterable[str]) -> dict[str, str]:
+    """Return a hash of the facts on the page of each of these students who has a final grade."""
     standings, deadlines, digests = term.grades(lab), term.deadlines(lab), {}
+    final = [student for student in students if standings[student].is_final and not standings[student].is_withheld]
     with open_directory(term.course) as directory:
         session = directory.session
-        results, excused = read_results(session.connection(), lab), all_excused(directory, deadlines, lab)
+        results, excused = read_results(session.connection(), lab, final), all_excused(directory, deadlines, lab)
         imports, remarks = imports_of(session, lab), read_remarks(session)
-        for submission in submissions_with_grades(session, lab):
+        for submission in submissions_with_grades(session, lab, final):
             student = submission.student_id
-            standing = standings.get(student)
-            if not standing or not standing.is_final or standing.is_withheld:
-                continue
+            standing = standings[student]
             rule, days = deadlines.rule(lab, student), standing.late_days
             facts: list[object] = [
                 (submission.timestamp, len(read_history(term.course, student, lab).versions)),
