@@ -110,7 +110,7 @@ def test_a_courses_template_is_used_only_for_a_grade_that_may_be_shown(course):
     (folder / "index.html.j2").write_text("Our result: {{ resources.nbgrader.score }}", encoding="utf-8")
     settings = "c.HTMLExporter.template_name = 'mine'", f"c.HTMLExporter.extra_template_basedirs = [r'{folder.parent}']"
     course = configure(course, *settings)
-    assert feedback_page(course) == f"Our result: {exported(course)[0]['lab01_final']}"
+    assert float(feedback_page(course).removeprefix("Our result: ")) == float(exported(course)[0]["lab01_final"])
     use_formgrader(course, "ada", "reflection-limit", None)
     set_rules(course, RULE, "lab01,ben,,,,,,excused")
     for student, status in (("ada", "not final yet"), ("ben", "You are excused")):
