@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
-from autograder.grading.course import Course, CourseError
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.files.folders import FolderError
 from autograder.grading.gradebook.identity import Directory, Discarded, Upload, open_directory
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
@@ -318,5 +318,5 @@ def _same_students(directory: Directory, folders: set[str], with_uploads: set[st
 def _format_conflict(lab: str, source: str, target: str) -> str:
     return (
         f"{lab}: the submission of {source} belongs to {target}, who already has one. Move the one that should not "
-        f"count out of submitted/, which discards its grades, and run `ds101 grade {lab}`."
+        f"count out of submitted/, which discards its grades, and run `ds101 grade {lab_argument(lab)}`."
     )

@@ -4,6 +4,7 @@ Work cannot have been submitted after it was collected or graded, so those times
 never used to compute a penalty.
 """
 
+from collections.abc import Callable
 from datetime import datetime
 
 from nbgrader.api import SubmittedAssignment
@@ -11,8 +12,7 @@ from sqlalchemy import select
 
 from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.gradebook.database import SUBMISSIONS, now, of_lab
-from autograder.grading.gradebook.deadlines import DeadlineRule
-from autograder.grading.gradebook.extensions import matched_deadlines
+from autograder.grading.gradebook.deadlines import DeadlineRule, Deadlines
 from autograder.grading.gradebook.identity import CollectionTime, Directory, Upload
 from autograder.grading.gradebook.late_penalty import days_late
 from autograder.grading.gradebook.submission_times import first_graded, time_under
@@ -89,14 +89,13 @@ def has_timestamp(directory: Directory, upload: Upload) -> bool:
     return all((submitted / owner / upload.lab / TIMESTAMP).exists() for owner in upload.owners)
 
 
-def late_note(directory: Directory, upload: Upload) -> str:
+def late_note(directory: Directory, upload: Upload, read_deadlines: Callable[[], Deadlines]) -> str:
     """Return what `ds101 collect` says about an upload that Canvas marked late."""
     if has_timestamp(directory, upload):  # Canvas shows the latest attempt's time, which must not replace this one.
         return "Canvas marked it LATE, and its time has been entered"
     request = "Canvas marked it LATE"
     try:
-        deadlines = matched_deadlines(directory.course, directory.session)
-        rules = [deadlines.rule(upload.lab, owner) for owner in upload.owners]
+        rules = [read_deadlines().rule(upload.lab, owner) for owner in upload.owners]
     except CourseError:  # An invalid deadlines.csv must not stop the collection.
         return request
     collected = collection_time(directory, upload)

@@ -70,7 +70,7 @@ def test_the_command_fails_if_it_collects_nothing(
     monkeypatch.chdir(course.root)
     Path("all.zip").write_bytes(zipped(files))
     with pytest.raises(typer.Exit) as exit_info:
-        commands.collect("lab01", Path("all.zip"))
+        commands.collect("lab01", [Path("all.zip")])
     assert exit_info.value.exit_code == 1
     assert "Nothing was collected" in capsys.readouterr().out
 
@@ -208,3 +208,14 @@ def test_saved_counterexamples_are_not_part_of_a_submission(course: Course) -> N
     path.parent.mkdir()
     path.write_bytes(b"{}")
     assert digest() == before
+
+
+def test_the_file_limit_takes_one_line_and_does_not_bury_a_large_notebook(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("autograder.grading.lms.unpacking.MAX_FILES", 20)
+    monkeypatch.setattr("autograder.grading.lms.unpacking.MAX_RAW_NOTEBOOK_BYTES", 10)
+    outcome = collect_files(course, {f"ida/{number}.txt": b"" for number in range(60)} | {f"ida/{NOTEBOOK}": 1})
+    assert "9.txt and 10 more files" in outcome[0]
+    assert outcome[1].startswith(f"  {NOTEBOOK} is too large")
+    assert outcome[2:] == ["  Not collected, because of the limit of 20 files: 20.txt and 39 more."]

@@ -120,6 +120,8 @@ class _Generator:
 
     def _routine(self):
         downloads = self.random.sample(["collect", "worksheet"], 2) if self.lms == "moodle" else ["collect"]
+        if self.lms == "moodle" and self._chance(0.5):
+            downloads = ["together"]
         times = ["times", "grade"] if self.lms == "canvas" and self.days[-1] > 12 and self._chance(0.7) else []
         return [*downloads, "grade", *times, f"mark ann {self.pick(LEVELS)}"]
 
@@ -208,7 +210,7 @@ class _Generator:
         yield self.pick(["feedback", "report", "report", "publish"])
 
     def old_download(self):
-        step = self.pick(["collect", "worksheet"]) if self.lms == "moodle" else "collect"
+        step = self.pick(["collect", "worksheet", "together"]) if self.lms == "moodle" else "collect"
         yield self._run(f"{self.pick(['', 'copy '])}{step} {self.pick(self.days)}")
 
     def round_trip(self):

@@ -73,16 +73,38 @@ class SubmissionSteps(World):
         else:
             self.write_archive(download)
             self._confirm_matches(download, self._import(download, f"collect {self.name} {lms_files.ARCHIVE}"))
-        for student, uploads in download.uploads.items():
-            self.lab.submissions[student].collect(uploads)
-        self._use(download, lms_files.ARCHIVE)
+        self._learn_archive(download)
 
     def worksheet(self, day=None):
         if self.term.lms != "moodle" or not (download := self._download(day, lms_files.WORKSHEET)):
             return
-        text = lms_files.worksheet(self.lab, download, self.lms_group, self.term.maximum)
-        lms_files.write_download(lms_files.WORKSHEET, text, self.file_date(download.time))
+        text = self._write_worksheet(download, self.file_date(download.time))
         self._import(download, f"students {lms_files.WORKSHEET} --lab {self.name}")
+        self._learn_worksheet(download, text)
+
+    def together(self, day=None):
+        """Collect Moodle's archive and worksheet in one command. The worksheet is dated now, even if it is older."""
+        download = self._download(day, lms_files.ARCHIVE)
+        if not download or not download.uploads:
+            return
+        self.write_archive(download)
+        text = self._write_worksheet(download, self.term.now)
+        command = f"collect {self.name} {lms_files.WORKSHEET} {lms_files.ARCHIVE}"
+        self._confirm_matches(download, self._import(download, command))
+        self._learn_archive(download)
+        self._learn_worksheet(download, text)
+
+    def _write_worksheet(self, download, date):
+        text = lms_files.worksheet(self.lab, download, self.lms_group, self.term.maximum)
+        lms_files.write_download(lms_files.WORKSHEET, text, date)
+        return text
+
+    def _learn_archive(self, download):
+        for student, uploads in download.uploads.items():
+            self.lab.submissions[student].collect(uploads)
+        self._use(download, lms_files.ARCHIVE)
+
+    def _learn_worksheet(self, download, text):
         if self._is_current(download):
             self.lab.column.learn(download.cells, self.term.now)
         elif text not in self.worksheets:
