@@ -4,7 +4,7 @@ import shlex
 from operator import attrgetter
 from typing import NamedTuple
 
-from autograder.grading.course import short_name
+from autograder.grading.course import lab_argument
 from autograder.grading.gradebook.identity import Directory, GroupCopy, Upload
 from autograder.grading.submissions.moving import submitted_entries
 from autograder.grading.submissions.submission_files import read_submission
@@ -53,7 +53,8 @@ def extend_to_groups(directory: Directory, lab: str, matches: dict[Upload, Match
         elif len({upload.latest_fingerprint for upload in uploads}) > 1:
             problem = (
                 f"group {name} has different uploads: {labels}. Each counts only for its submitter until you run "
-                f"`ds101 collect {short_name(lab)} --discard {shlex.quote(uploads[0].number)}` or discard another one."
+                f"`ds101 collect {lab_argument(lab)} --discard {shlex.quote(uploads[0].number)}` "
+                "or discard another one."
             )
         elif by_hand:
             problem = (

@@ -10,7 +10,7 @@ from collections.abc import Container, Iterable
 
 from sqlalchemy import select
 
-from autograder.grading.course import CourseError, short_name
+from autograder.grading.course import CourseError, lab_argument
 from autograder.grading.gradebook.identity import Directory, Membership, Receipt, Upload, numeric_lms_id
 from autograder.grading.lms.brightspace_names import SEPARATOR
 from autograder.grading.lms.group_matching import Match, extend_to_groups
@@ -92,7 +92,7 @@ def _format_rivals(upload: Upload, rivals: list[Upload]) -> str:
     return (
         f"{upload.lab}: {upload.label} and {rivals[0].label} are matched to the same student or group. "
         "Correct a wrong match with --match. If this submission should not count, run "
-        f"`ds101 collect {short_name(upload.lab)} --discard {shlex.quote(upload.number)}`."
+        f"`ds101 collect {lab_argument(upload.lab)} --discard {shlex.quote(upload.number)}`."
     )
 
 
