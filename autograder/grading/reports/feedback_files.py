@@ -118,9 +118,9 @@ class PageWriter:
         # A course's directory_structure can put the feedback below other folders.
         every_page = Path(self.directory.format_path(self.directory.feedback_directory, "*", "*"))
         self._written = WrittenFiles(next(folder for folder in every_page.parents if "*" not in str(folder)))
-        # This exporter only runs the preprocessors.
-        self._preparer = Exporter(parent=converter, config=converter.config, optimistic_validation=True)
         self._exporter = converter.exporter_class(parent=converter, config=converter.config)
+        # This one only runs the preprocessors, including those that the other enables by default.
+        self._preparer = Exporter(parent=converter, config=self._exporter.config, optimistic_validation=True)
         for preprocessor in (*converter.preprocessors, CommentFormatter):
             self._preparer.register_preprocessor(preprocessor)
             self._exporter.register_preprocessor(preprocessor)

@@ -1,8 +1,7 @@
 """Work out a final grade step by step, so that a student can check it."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from nbgrader.api import SubmittedAssignment
@@ -48,6 +47,7 @@ def worked_grade(
         "late_by": days and time.replace(tzinfo=UTC) - rule.due - rule.grace,
         "days": days,
         "charged": days - free,
+        "has_sections": any(name == lab for name, _ in deadlines.sections),
         "has_plugin": deadlines.leaves_to_nbgrader(lab, student),
     }
 
@@ -57,8 +57,7 @@ def _rule(deadlines: Deadlines, submission: SubmittedAssignment) -> DeadlineRule
     lab, student = submission.assignment.name, submission.student_id
     if not (deadlines.leaves_to_nbgrader(lab, student) and submission.duedate):
         return deadlines.rule(lab, student)
-    rule = DeadlineRule(submission.duedate.replace(tzinfo=UTC))
-    return replace(rule, extension=submission.extension or rule.extension)
+    return DeadlineRule(submission.duedate.replace(tzinfo=UTC), extension=submission.extension or timedelta())
 
 
 def _rows(submission: SubmittedAssignment, titles: Titles) -> list[dict[str, Any]]:

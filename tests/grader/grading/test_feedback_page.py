@@ -75,7 +75,7 @@ def test_the_page_opens_with_arithmetic_that_ends_in_the_exported_grade(course):
         "Submitted Saturday, October 17, 2020, at 11:20 EDT",
         "Deadline Wednesday, October 14, 2020, at 23:59 EDT This includes your extension of 2 days.",
         "A grace period of 15 minutes follows. Days late 3 You submitted 2 days, 11 hours, 6 minutes after",
-        "Free days 1 This lab used 1 late day, which leaves 0",
+        "Free days used 1 This lab used 1 late day, which leaves 0",
         "Charged days 2 2 days \N{MULTIPLICATION SIGN} 10% = 20%",
     ):
         assert expected in text_of(page)
