@@ -9,6 +9,7 @@ import re
 import warnings
 from codecs import BOM_UTF8
 from collections.abc import Iterator
+from secrets import token_hex
 from typing import Any
 
 import msgspec
@@ -157,7 +158,11 @@ def _rebuild(cells: list[Any]) -> Iterator[NotebookNode]:
     for raw in cells:
         if not isinstance(raw, dict) or raw.get("cell_type") not in ("code", "markdown", "raw"):
             continue
-        cell = NEW_CELL[raw["cell_type"]](_text(raw.get("source")))
+        # `NEW_CELL` validates each cell, which is slow, and `new_notebook` validates them all again.
+        cell = NotebookNode(id=token_hex(4), cell_type=raw["cell_type"], metadata=NotebookNode())
+        cell.source = _text(raw.get("source"))
+        if cell.cell_type == "code":
+            cell.update(execution_count=None, outputs=[])
         if isinstance(name := raw.get("id"), str) and CELL_ID.fullmatch(name) and name not in used_ids:
             cell.id = name
         used_ids.add(cell.id)

@@ -8,7 +8,7 @@ submissions and grades accordingly. The result therefore does not depend on whet
 The tables are created next to nbgrader's on first use, so an older gradebook needs no conversion.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from contextlib import contextmanager
 from datetime import datetime
 from itertools import count
@@ -296,6 +296,7 @@ class Directory:
         self.listings = {listing.student: listing for listing in session.scalars(select(Listing))}
         self.uploads = list(session.scalars(select(Upload).order_by(Upload.lab, Upload.number)))
         self.submitters = {(row.lab, row.system, row.number): row for row in session.scalars(select(Submitter))}
+        self._by_lab: dict[str, tuple[list[Upload], list[Upload]]] = {}  # all uploads at the time, and the lab's
 
     def is_listed(self, student_id: str) -> bool:
         """Return whether a student is on the class list, as opposed to being a placeholder."""
@@ -347,7 +348,14 @@ class Directory:
 
     def upload_of(self, lab: str, student: str) -> Upload | None:
         """Return the upload that a student's submission comes from, if any."""
-        return next((upload for upload in self.uploads if upload.lab == lab and student in upload.owners), None)
+        return next((upload for upload in self.uploads_in(lab) if student in upload.owners), None)
+
+    def uploads_in(self, lab: str, owners: Set[str] | None = None) -> list[Upload]:
+        """Return a lab's uploads, or only those that belong to any of these students."""
+        if self._by_lab.get(lab, (None,))[0] != self.uploads:  # Comparing is much faster than reading the attributes.
+            self._by_lab[lab] = list(self.uploads), [upload for upload in self.uploads if upload.lab == lab]
+        uploads = self._by_lab[lab][1]
+        return uploads if owners is None else [upload for upload in uploads if not owners.isdisjoint(upload.owners)]
 
     def declared_groups(self, lab: str) -> dict[str, list[str]] | None:
         """Return the members of each group in the groups file that applies to a lab, or None if none applies."""

@@ -3,6 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Iterable
+from functools import lru_cache
 
 MAX_ID_BYTES = 100  # The gradebook allows 128, and a number may be appended.
 UNSAFE_IN_ID = re.compile(r'[<>"/\\]')  # Formgrader puts IDs into HTML and JavaScript without escaping them.
@@ -13,6 +14,7 @@ def is_notebook(name: str) -> bool:
     return name.casefold().endswith((".ipynb", ".ipynb.txt", ".ipynb.json"))
 
 
+@lru_cache(maxsize=4096)  # Every student's folder has the same few names.
 def mentions_lab(name: str, lab: str) -> bool:
     """Return whether the name of a file or folder mentions a lab.
 

@@ -25,7 +25,7 @@ def feedback(course: Course, name: str, out: Console, students: Sequence[str] = 
     lab = course.lab(name)
     with open_gradebook(course) as book, book.transaction() as session:
         wanted = select_students([row.student_id for row in submissions_of(session, lab)], students, lab)
-    term = term or Term(course)
+    term = term or Term(course, students)
     pages = write_pages(term, lab, out, wanted if students else ())
     standings = term.grades(lab)
     held = {student: standings[student].explanation for student in pages if not standings[student].is_final}

@@ -141,6 +141,6 @@ def _digests(term: Term, lab: str, students: Iterable[str]) -> dict[str, str]:
                 for grade in notebook.grades:
                     own = imports.get(grade.id, [])
                     comment = with_remarks(check_comment(own), standing_remarks(remarks.get(grade.id, []), own))
-                    facts.append((grade.name, grade.score, grade.max_score, comment))
+                    facts.append((grade.name, grade.score, grade.cell.max_score, comment))
             digests[student] = sha256(repr(sorted(map(repr, facts))).encode()).hexdigest()
     return digests

@@ -37,10 +37,10 @@ def write_time(directory: Directory, time: GroupTime) -> None:
     directory.session.merge(SharedEntry(time.key, time.text))
 
 
-def unshared_times(directory: Directory, lab: str) -> Iterator[GroupTime]:
+def unshared_times(directory: Directory, lab: str, only: set[str] | None = None) -> Iterator[GroupTime]:
     """Yield the times that are new since the last sharing. Members who were given different times keep them."""
-    uploads = [upload for upload in directory.uploads if upload.lab == lab and len(upload.owners) > 1]
-    published = graded_before(directory.session, lab, (2, 2, 0)) if uploads else set()
+    uploads = [upload for upload in directory.uploads_in(lab, only) if len(upload.owners) > 1]
+    published = graded_before(directory.session, lab, (2, 2, 0), only) if uploads else set()
     for upload in uploads:
         for work, students in _copies(directory, upload).items():
             key = sha256(f"{lab} {upload.number} {work}".encode()).hexdigest()[:32]

@@ -119,7 +119,7 @@ def doubtful_lateness(
     Each range starts at 0, because work that earns nothing uses no days. A student's row is None unless it is current.
     """
     course, ranges = directory.course, {}
-    changing = {change.student for change in pending_changes(directory, deadlines, lab)} if rows else set()
+    changing = {change.student for change in pending_changes(directory, deadlines, lab, rows.keys())} if rows else ()
     for student, row in rows.items():
         if rule := deadlines.rule(lab, student):
             names = read_history(course, student, lab).versions if course.counts_best else [LATEST]

@@ -19,7 +19,7 @@ from autograder.grading.gradebook.submission_times import first_graded, time_und
 from autograder.grading.submissions.canvas_downloads import is_known_late
 from autograder.grading.submissions.history import LATEST, read_history, version_folder
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
-from autograder.grading.submissions.time_record import is_overridden, read_record
+from autograder.grading.submissions.time_record import is_overridden, read_record, sole_time
 
 TIME_TABLE = "submission-times.csv"
 
@@ -39,7 +39,7 @@ def time_range(
     """
     course = directory.course
     folder = version_folder(course, student, name) / lab
-    if text is None:
+    if text is None and not (text := sole_time(folder)):
         text = read_submission(folder.parent.parent, folder.parent.name, lab, [], course.labs()).timestamp
     record = read_record(folder)
     if moment := time_under(rule, text):

@@ -2,7 +2,7 @@
 
 from bisect import insort_left
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Set
 from datetime import UTC, datetime, tzinfo
 from operator import attrgetter
 from pathlib import Path
@@ -64,7 +64,9 @@ def apply_submission_times(directory: Directory, only_lab: str = "") -> None:
         share_times(directory, lab)
 
 
-def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Iterator[Change]:
+def pending_changes(
+    directory: Directory, deadlines: Deadlines, lab: str, only: Set[str] | None = None
+) -> Iterator[Change]:
     """Yield each of a lab's versions whose time is out of date, such as after a change of the deadline's zone."""
     course, observed = directory.course, defaultdict(list)
     query = select(Observation).filter_by(lab=lab).order_by(Observation.saved, Observation.read)
@@ -73,9 +75,9 @@ def pending_changes(directory: Directory, deadlines: Deadlines, lab: str) -> Ite
     partners = defaultdict[datetime, set[datetime]](set)
     for joint in directory.session.scalars(select(JointDownload).filter_by(lab=lab)):
         partners[joint.archive].add(joint.worksheet)
-    participants = {number: row for (sheet, number), row in directory.participants().items() if sheet == lab}
+    participants = {row.number: row for row in directory.session.scalars(select(Participant).filter_by(lab=lab))}
     by_student = {row.student: row for row in participants.values()}
-    for upload in (upload for upload in directory.uploads if upload.lab == lab):
+    for upload in directory.uploads_in(lab, only):
         participant = participants.get(upload.number)
         if participant is None or not participant.fits(upload):  # The members of a group all have the same time.
             participant = next((by_student[owner] for owner in upload.owners if owner in by_student), None)

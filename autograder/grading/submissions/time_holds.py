@@ -15,7 +15,6 @@ from autograder.grading.gradebook.nbgrader_penalties import has_penalty_plugin
 from autograder.grading.gradebook.nbgrader_scores import submissions_of
 from autograder.grading.gradebook.submission_times import current_time, first_graded
 from autograder.grading.parsing.archive_names import MOODLE
-from autograder.grading.parsing.names import mentions_lab
 from autograder.grading.submissions.all_late import all_late_holds
 from autograder.grading.submissions.attempts import UNKNOWN
 from autograder.grading.submissions.best_version import version_doubt
@@ -24,17 +23,17 @@ from autograder.grading.submissions.history import read_history, version_folder
 from autograder.grading.submissions.late_uploads import time_range, time_request
 from autograder.grading.submissions.lms_times import Change, pending_changes
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
-from autograder.grading.submissions.time_record import TimeRecord, is_overridden, read_record, stated_time
+from autograder.grading.submissions.time_record import TimeRecord, is_overridden, read_record, sole_time, stated_time
 from autograder.grading.submissions.time_table import entered_times
 
 
 def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, students: set[str]) -> dict[str, str]:
     """Return the reason for each of these students' grades that is held because of its time or its version."""
     changes = defaultdict(list)
-    for change in pending_changes(directory, deadlines, lab):
+    for change in pending_changes(directory, deadlines, lab, students):
         changes[change.student].append(change)
     doubts = all_late_holds(directory, deadlines, lab)
-    new_times = [*unshared_times(directory, lab), *entered_times(directory, deadlines, lab)]
+    new_times = [*unshared_times(directory, lab, students), *entered_times(directory, deadlines, lab)]
     unwritten = {student for time in new_times for student in time.outdated.values()}
     for submission in submissions_of(directory.session, lab, students):
         time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
@@ -134,9 +133,8 @@ def _time_doubt(
 
 def _stated_times(course: Course, lab: str, folder: Path) -> list[str]:
     """Return the text of each `timestamp.txt` that may apply to a submission."""
-    text = stated_time(folder / lab)
-    if text and sum(mentions_lab(entry.name, lab) for entry in folder.iterdir()) == 1:
-        return [text]  # This is the usual layout, in which the notebooks need not be read.
+    if text := sole_time(folder / lab):
+        return [text]
     return list(filter(None, read_submission(folder.parent, folder.name, lab, [], course.labs()).timestamps.values()))
 
 

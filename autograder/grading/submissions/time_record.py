@@ -3,6 +3,7 @@
 The record is a file next to `timestamp.txt`, so that it follows the submission to another student or to a group.
 """
 
+import os
 from datetime import datetime
 from pathlib import Path
 
@@ -10,6 +11,7 @@ import msgspec
 
 from autograder.grading.files.folders import TEMPORARY_NAME
 from autograder.grading.gradebook.late_penalty import is_time, parse_timestamp
+from autograder.grading.parsing.names import mentions_lab
 from autograder.grading.parsing.spreadsheet import decode_text
 from autograder.grading.submissions.safe_files import Unreadable, open_folder, read_file
 from autograder.grading.submissions.submission_files import TIME_RECORD, TIMESTAMP
@@ -80,6 +82,12 @@ def replace_file(path: Path, content: bytes) -> None:
 def stated_time(folder: Path) -> str:
     """Return the text of a folder's `timestamp.txt`, or "" if there is none."""
     return _read_text(folder, TIMESTAMP)
+
+
+def sole_time(folder: Path) -> str:
+    """Return a lab folder's time if nothing beside it can have another, so that no notebook has to be read."""
+    text = stated_time(folder)
+    return text if text and sum(mentions_lab(name, folder.name) for name in os.listdir(folder.parent)) == 1 else ""
 
 
 def is_overridden(folder: Path, record: TimeRecord) -> bool:
