@@ -38,12 +38,13 @@ def lms_format(directory: Directory, lab: str) -> str:
     return next((system.lower() for system in systems if system.lower() in SYSTEMS), "")
 
 
-def record_export(term: Term, lab: str, system: str) -> None:
+def record_export(term: Term, labs: list[str], system: str) -> None:
     """Record an export. In a course that has an LMS, one without a format is only a preview."""
-    grades = _exportable_grades(term, lab)
+    by_lab = {lab: _exportable_grades(term, lab) for lab in labs if term.grades(lab)}
     with open_directory(term.course) as directory:
-        if system or not lms_format(directory, lab):
-            directory.session.merge(LastExport(lab, system, grades))
+        for lab, grades in by_lab.items():
+            if system or not lms_format(directory, lab):
+                directory.session.merge(LastExport(lab, system, grades))
 
 
 def unexported(term: Term, lab: str) -> list[str]:

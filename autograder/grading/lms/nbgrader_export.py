@@ -13,6 +13,7 @@ from autograder.grading.gradebook.database import with_graded_labs
 from autograder.grading.gradebook.identity import Directory, open_directory
 from autograder.grading.lms.export import current_grades, format_csv
 from autograder.grading.lms.export_changes import compare_with_last_export
+from autograder.grading.lms.export_record import record_export
 from autograder.grading.lms.lms_tables import LabGrade, format_points
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.submissions.finality import NOT_REVIEWED, Term
@@ -32,9 +33,13 @@ class FinalGradesPlugin(CsvExportPlugin):
         """Write the file. `gradebook` is not used, because it was opened before the grades were brought up to date."""
         outcome, path = Outcome(), Path(self.to or "grades.csv")
         try:
-            text = self._table(outcome)
+            term = Term(course := with_graded_labs(Course.of(self.config)))
+            labs = [course.lab(str(name)) for name in self.assignment] or course.labs()
+            text = self._table(term, labs, outcome)
             with replacing(path) as temporary:
                 temporary.write_text(text, encoding="utf-8", newline="")
+            if outcome.complete and not self.student:
+                record_export(term, labs, "")
         except Ds101Error as error:
             self.log.error("%s", error)
             raise SystemExit(1) from None
@@ -45,13 +50,10 @@ class FinalGradesPlugin(CsvExportPlugin):
         if not outcome.complete:
             raise SystemExit(1)
 
-    def _table(self, outcome: Outcome) -> str:
-        course = with_graded_labs(Course.of(self.config))
-        labs = [course.lab(str(name)) for name in self.assignment] or course.labs()
-        term = Term(course)
+    def _table(self, term: Term, labs: list[str], outcome: Outcome) -> str:
         grades, _ = current_grades(term, labs, outcome)
         compare_with_last_export(term, list(grades), outcome)
-        with open_directory(course) as directory:
+        with open_directory(term.course) as directory:
             rows = [row for lab in grades for row in self._rows(directory, lab, dict(grades[lab]), outcome)]
         return format_csv(COLUMNS, rows)
 

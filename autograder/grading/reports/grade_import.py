@@ -147,17 +147,7 @@ def import_grades(
             return False
         outdated = _note_outdated_feedback(course, lab, plan)
         _save(course, lab, plan, overwrite=overwrite)
-        held_after = {change.answer.ids[0]: change.merge.points is None for change in plan.changes}
-        waiting = [
-            question
-            for question in questions
-            for answer in question.answers
-            if held_after.get(answer.ids[0], answer.needs_review)
-        ]
-        checks = sum(question.is_check for question in waiting)
-        out.print(f"Saved {count}. Written answers that still need a grade: {len(waiting) - checks}.", highlight=False)
-        if checks:
-            out.print(f"Checks that are still held: {checks}.", highlight=False)
+        out.print(f"Saved {count}.", highlight=False)
         _update_feedback(course, lab, outdated, out)
     return not (plan.refusals or plan.held)
 

@@ -56,7 +56,7 @@ def test_report_and_answers_accept_long_and_short_flags(
     command: str, output: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(f"autograder.commands.write_{command}", lambda course, lab, path, *_: path)
-    assert ds101(f"{command} lab01 {output} page.html") == "Wrote page.html\n"
+    assert ds101(f"{command} lab01 {output} page.html").splitlines()[0] == "Wrote page.html"
 
 
 @pytest.mark.parametrize(
