@@ -213,9 +213,9 @@ def test_saved_counterexamples_are_not_part_of_a_submission(course: Course) -> N
 def test_the_file_limit_takes_one_line_and_does_not_bury_a_large_notebook(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("autograder.grading.lms.unpacking.MAX_FILES", 20)
+    monkeypatch.setattr("autograder.grading.lms.unpacking.MAX_FILES", 30)
     monkeypatch.setattr("autograder.grading.lms.unpacking.MAX_RAW_NOTEBOOK_BYTES", 10)
     outcome = collect_files(course, {f"ida/{number}.txt": b"" for number in range(60)} | {f"ida/{NOTEBOOK}": 1})
-    assert "9.txt and 10 more files" in outcome[0]
+    assert "19.txt and 10 more files" in outcome[0]
     assert outcome[1].startswith(f"  {NOTEBOOK} is too large")
-    assert outcome[2:] == ["  Not collected, because of the limit of 20 files: 20.txt and 39 more."]
+    assert outcome[2:] == ["  Not collected, because of the limit of 30 files: 30.txt and 29 more."]

@@ -150,10 +150,10 @@ def test_an_identical_upload_keeps_its_time_and_leaves_the_new_one_to_other_work
 
 
 def test_a_class_without_problems_gets_a_short_report_and_no_placeholders(course: Course) -> None:
-    students = [f"s{number}" for number in range(11)]
+    students = [f"s{number}" for number in range(21)]
     files = {f"{student}/{NOTEBOOK}": work(1) for student in students} | {"s0/timestamp.txt": b""}
     output = collect(
         course, save(course, "work.zip", zipped(files)), save(course, "class.csv", "\n".join(["id", *students]))
     )
-    assert "Collected 11 submissions." in output
+    assert "Collected 21 submissions." in output
     assert [student for student in students if f"{student}:" in output] == ["s0"]
