@@ -141,3 +141,10 @@ def test_a_groups_page_has_no_members_own_deadline_status_or_free_days(course, r
     text = text_of(page.decode())
     assert "Your grade:" in text
     assert not re.search(r"30 minutes|excused|Free days|late day", text)
+
+
+def test_an_unknown_time_that_does_not_matter_is_on_time(course):
+    set_rules(course, RULE.replace("2020", "2999"))
+    submit(course, "dan")
+    run(course)
+    assert "Submitted On time The exact time is not known" in text_of(feedback_page(course, "dan"))
