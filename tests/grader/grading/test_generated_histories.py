@@ -121,8 +121,9 @@ KNOWN_FAULTS = {
         "course exchange latest; upload ada good blank 10; upload bob good blank 10; collect; grade; feedback; "
         "status bob withheld; release"
     ),
-    "a grade is corrected in the LMS": (
-        "course canvas latest; upload ada half blank 10; collect; grade; enter ada 9.5; gradebook; send"
+    "a correction in the LMS is replaced, and then entered again": (
+        "course canvas latest; upload ada half blank 10; collect; grade; enter ada 9.5; gradebook; send --replace ada; "
+        "enter ada 6.5; gradebook; enter ada 9.5; gradebook; send"
     ),
     "an old gradebook is imported again": (
         "course canvas latest; upload ada good blank 10; collect; grade; gradebook; ex bob; copy reimport 1; export"
@@ -145,8 +146,9 @@ KNOWN_FAULTS = {
         "course blackboard latest; penalty 100 100; upload ada half blank 12; upload ada good blank 13; collect; "
         "grade; final ada 4"
     ),
-    "the deadline has the wrong year": (
-        "course blackboard latest; upload ada good blank 10; upload bob good blank 10; collect; grade; wrong_year"
+    "the deadline has the wrong year, and one time is unknown": (
+        "course moodle latest; upload ada good blank 10; upload bob good blank 10; collect; worksheet; "
+        "upload cy good blank 11; wait 12; collect; grade; wrong_year"
     ),
     "Canvas does not mark work that is known to be late": (
         "course canvas latest; upload ada good blank 10; unmarked bob good blank 14; collect; grade; export"
