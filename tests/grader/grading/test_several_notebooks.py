@@ -175,6 +175,8 @@ def test_a_group_is_collected_graded_and_given_feedback(course):
     with ZipFile(course.root / "feedback-ps1-canvas.zip") as archive:
         assert b"First reason." in archive.read("voglida_5001_902_feedback-ps1-1-ps1-1.html")
         assert b"Second reason." in archive.read("voglida_5001_902_feedback-ps1-2-ps1-2.html")
+        for page in map(archive.read, archive.namelist()):  # Each page has the arithmetic of the whole lab.
+            assert all(text in page for text in (b"Your grade: 6.5 of 10", b">ps1-1: ", b">ps1-2: "))
     page = write_answers(course, NAME, None).read_text(encoding="utf-8")
     assert page.index("First reason.") < page.index('data-name="ps1-2/why"') < page.index("Second reason.")
     assert "ps1-2/test (nbgrader test)" in write_report(course, NAME, None).read_text(encoding="utf-8")
