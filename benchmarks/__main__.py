@@ -24,6 +24,7 @@ from benchmarks import (
     grading_cost,
     invariants,
     lab_checks,
+    large_term,
     linearizability,
     long_traces,
     round_trip,
@@ -44,6 +45,7 @@ MODULES = (
     explorer,
     linearizability,
     grading_cost,
+    large_term,
 )
 
 if __name__ == "__main__":
