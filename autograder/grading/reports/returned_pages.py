@@ -48,9 +48,10 @@ class Unreturned(NamedTuple):
 def unreturned(term: Term, lab: str) -> Unreturned:
     """Return the students whose page has never been written or would now be different, without rendering any."""
     rows, system = _read_rows(term, lab)
-    digests = _digests(term, lab, term.grades(lab))
-    outdated = (digests.keys() & rows.keys()) - _unchanged(rows, digests, is_early=bool(waiting_notice(term, lab)))
-    return Unreturned(sorted(digests.keys() - rows.keys()), sorted(outdated), system)
+    final = {student for student, grade in term.grades(lab).items() if grade.is_final and not grade.is_withheld}
+    digests = _digests(term, lab, final & rows.keys())
+    outdated = digests.keys() - _unchanged(rows, digests, is_early=bool(waiting_notice(term, lab)))
+    return Unreturned(sorted(final - rows.keys()), sorted(outdated), system)
 
 
 def record_pages(

@@ -9,7 +9,7 @@ from nbgrader.api import Grade, SubmittedAssignment, SubmittedNotebook
 
 from autograder.grading.assignments.edited_sources import unbuilt_edit
 from autograder.grading.assignments.source import Source, open_sources
-from autograder.grading.course import Course, CourseError, short_name
+from autograder.grading.course import Course, CourseError, lab_argument
 from autograder.grading.gradebook.database import Gradebook, RecordedSubmission, open_gradebook
 from autograder.grading.gradebook.deadlines import WITHHELD, Account, Deadlines
 from autograder.grading.gradebook.extensions import matched_deadlines
@@ -297,7 +297,7 @@ def _stale_work(
         problem = str(error)
         notebook_causes.clear()
     if problem:
-        reason = f"The lab has changed since grading. {problem} Then run `ds101 grade {short_name(lab)}`."
+        reason = f"The lab has changed since grading. {problem} Then run `ds101 grade {lab_argument(lab)}`."
         for student, result in recorded.items():
             # Since an earlier release computed a grade, the upgrade may have broken the lab or required the edit.
             if all(grade.ds101_version == __version__ for grade in result.grades.values()):
