@@ -42,16 +42,14 @@ def with_snapshot(course: Course) -> Iterator[Course]:
         yield replace(course, config=config)
 
 
-def lab_statuses(course: Course) -> Iterator[str]:
+def lab_statuses(term: Term) -> Iterator[str]:
     """Yield the lines about each lab that has submissions or is overdue.
 
     Raises:
         Ds101Error: The gradebook or some deadlines cannot be read. All other labs are reported first.
     """
-    term, problems, is_empty = Term(course), [], True
-    with suppress(CourseError):  # The loop reports it.
-        term.prepare(course.labs())
-    for lab in course.labs():
+    problems, is_empty = [], True
+    for lab in term.course.labs():
         try:
             remaining, standings = list(steps(term, lab)), term.grades(lab).values()
         except CourseError as error:
@@ -70,7 +68,16 @@ def lab_statuses(course: Course) -> Iterator[str]:
         yield from NOTHING_YET
 
 
-def stale_grades(course: Course, *, with_held: bool) -> Iterator[str]:
+def labs_with_warnings(term: Term) -> Iterator[str]:
+    """Yield the labs that may have stale grades which are not held, so that no other lab's files are read twice."""
+    for lab in term.course.labs():
+        with suppress(CourseError):  # `lab_statuses` reports it.
+            if not term.warnings(lab):
+                continue
+        yield lab
+
+
+def stale_grades(course: Course, labs: list[str], *, with_held: bool) -> Iterator[str]:
     """Yield a line for each lab and reason, with the affected students and the command that updates their grades.
 
     Raises:
@@ -78,7 +85,7 @@ def stale_grades(course: Course, *, with_held: bool) -> Iterator[str]:
     """
     problems = []
     with open_gradebook(course) as book:
-        for lab in filter(book.graded, course.labs()):
+        for lab in filter(book.graded, labs):
             try:
                 with open_sources(course, lab) as sources:
                     lines = [line for source in sources for line in _describe(source, book, with_held)]

@@ -9,8 +9,10 @@ from collections.abc import Iterator
 from datetime import UTC
 from pathlib import Path
 
+from sqlalchemy import select
+
 from autograder.grading.course import Course, short_name
-from autograder.grading.gradebook.database import graded_before, now, read_results
+from autograder.grading.gradebook.database import SUBMISSIONS, graded_before, now, of_lab, read_results
 from autograder.grading.gradebook.deadlines import FILE
 from autograder.grading.gradebook.extensions import matched_deadlines
 from autograder.grading.gradebook.identity import Directory, open_directory
@@ -32,6 +34,7 @@ from ds101.output.console import shell_command
 from ds101.text import counted
 
 MAX_REASONS = 5
+REGRADE = "The current submission has not been graded, or nbgrader has graded it again. Run {}."
 
 
 def steps(term: Term, lab: str, page: Path | None = None) -> Iterator[str]:
@@ -69,11 +72,12 @@ def steps_before_grading(course: Course, lab: str) -> list[str]:
         if not (submitters or graded):
             return list(_collecting_step(directory, lab))
         found = list(_matching_steps(directory, lab))
-        recorded = read_results(directory.session.connection(), lab)
-    graded -= {student for student, result in recorded.items() if not result.digest}  # A new upload clears it.
-    if count := len(submitters - graded):
-        options = ["--force"] if students_with_older_checks(lab, recorded) else []
-        found.append(f"Grade {counted(count, 'new submission')}: {_command('grade', lab, *options)}.")
+        # A new upload clears the digest of the graded one.
+        replaced = select(SUBMISSIONS.c.student).where(of_lab(SUBMISSIONS, lab), SUBMISSIONS.c.digest == "")
+        if count := len(submitters - graded.difference(directory.session.scalars(replaced))):
+            recorded = read_results(directory.session.connection(), lab)
+            options = ["--force"] if students_with_older_checks(lab, recorded) else []
+            found.append(f"Grade {counted(count, 'new submission')}: {_command('grade', lab, *options)}.")
     return found
 
 
@@ -86,7 +90,7 @@ def holds(term: Term, lab: str) -> list[str]:
     held: dict[str, dict[str, str]] = defaultdict(dict)
     for student in sorted(standings.keys() - excused):
         for doubt in standings[student].doubts:
-            reason = f"Run {_command('grade', lab)}." if doubt == UNGRADED else doubt
+            reason = REGRADE.format(_command("grade", lab)) if doubt == UNGRADED else doubt
             held[for_any_student(reason, student)][student] = reason
     for shared, reasons in held.items():
         first, *others = reasons.values()
@@ -125,14 +129,14 @@ def _feedback_step(term: Term, lab: str) -> Iterator[str]:
     missing, outdated, system = unreturned(term, lab)
     with open_directory(term.course) as directory:
         lms = lms_format(directory, lab).removesuffix("-worksheet")
-        earlier = graded_before(directory.session, lab, (2, 2, 0))
+        # Releases up to 2.1 left only the pages as a sign that the feedback was returned.
+        returned = {student for student in missing if (term.course.folder("feedback") / student / lab).is_dir()}
+        returned = returned and returned & graded_before(directory.session, lab, (2, 2, 0))
     if not system and lms in RECIPIENTS:  # Pages without an archive have not reached the students.
         system = lms
         missing = [
             name for name, standing in term.grades(lab).items() if standing.is_final and not standing.is_withheld
         ]
-    # Releases up to 2.1 left only the pages as a sign that the feedback was returned.
-    returned = {student for student in earlier if (term.course.folder("feedback") / student / lab).is_dir()}
     if students := (set(missing) - returned).union(outdated):
         command = _command("feedback", lab, *(["--format", system] if system else []))
         if not lms and _has_exchange(term.course):

@@ -101,7 +101,8 @@ def zero_advice(term: Term, lab: str) -> list[str]:
     if uncollected := [student for student, obstacle in obstacles.items() if obstacle == UNCOLLECTED]:
         advice.append(f"Nothing was collected from {listed(uncollected)}. {UNCOLLECTED}")
     if due:
-        finding = "Zeros for missing work are due for {}." if has_deadline else "Nothing was collected from {}."
+        is_certain = has_deadline and not unmatched
+        finding = "Zeros for missing work are due for {}." if is_certain else "Nothing was collected from {}."
         condition = "Once you have collected all late work" if has_deadline else "Once their time is up"
         action = unmatched or f"{condition}, run `ds101 zero-missing {lab_argument(lab)}`."
         advice.append(f"{finding.format(listed(due))} {action}")

@@ -136,7 +136,8 @@ def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path
     assert state(fresh) == state(graded)
     assert state(fresh)[2] == pytest.approx(1.2)
     changed = {name for name, content in files(fresh).items() if before.get(name) != content}
-    assert {name for name in changed if not name.startswith("fall/work/autograded/")} == {"fall/grades.db"}
+    others = {name for name in changed if not name.startswith(("fall/work/autograded/", "fall/.ds101-written"))}
+    assert others == {"fall/grades.db", "fall/marks-ps1-answers.html"}
 
     with Gradebook(f"sqlite:///{graded / 'fall/grades.db'}") as book:
         grade = book.find_grade("why", "problem", "ps1", "ada")

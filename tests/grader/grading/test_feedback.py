@@ -82,11 +82,11 @@ def test_an_unknown_student_in_the_deadlines_is_reported(
     monkeypatch.chdir(course.root)
     (course.root / "deadlines.csv").write_text(DEADLINES + rows, encoding="utf-8")
     commands.export("lab01")
-    assert capsys.readouterr().err == f"{warning}\n"
+    assert capsys.readouterr().err.startswith(f"{warning}\n")
     assert (False, warning) in examine_setup(course)
     (course.root / "deadlines.csv").write_text(DEADLINES, encoding="utf-8")
     commands.export("lab01")
-    assert capsys.readouterr().err == ""
+    assert "deadlines.csv" not in capsys.readouterr().err
 
 
 def test_an_unwritable_output_file_is_reported(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -122,7 +122,9 @@ def state(course: Path) -> dict[str, object]:
         if path.is_dir() or path.name.startswith((".ds101-written", ".ds101-grading", "gradebook.db")):
             continue
         if path.suffix == ".html":
-            result[name] = re.sub(r"(?s)<(style|script).*?</\1>|<.*?>", "", path.read_text(encoding="utf-8")).split()
+            text = path.read_text(encoding="utf-8")
+            words = re.sub(r"(?s)<(style|script).*?</\1>|<.*?>|\ba-\w{12}", "", text).split()
+            result[name] = sorted(words) if name.endswith("-answers.html") else words  # Its answers are shuffled.
         elif name.startswith("autograded/") or path.name.endswith("secret"):
             result[name] = path.stat().st_size > 0
         else:
