@@ -43,17 +43,15 @@ def with_snapshot(course: Course) -> Iterator[Course]:
 
 
 def lab_statuses(term: Term) -> Iterator[str]:
-    """Yield the lines about each lab that has submissions or is overdue.
-
-    Raises:
-        Ds101Error: The gradebook or some deadlines cannot be read. All other labs are reported first.
-    """
-    problems, is_empty = [], True
+    """Yield the lines about each lab that has submissions or is overdue."""
+    is_empty, problems = True, set[str]()
     for lab in term.course.labs():
         try:
-            remaining, standings = list(steps(term, lab)), term.grades(lab).values()
-        except CourseError as error:
-            problems.append(str(error))
+            standings, remaining = term.grades(lab).values(), list(steps(term, lab))
+        except CourseError as error:  # A row of deadlines.csv is unclear, for this lab or for an earlier one.
+            if str(error) not in problems:
+                yield f"No grade of {short_name(lab)} can be computed.\n  Next: {error}"
+            problems.add(str(error))
             continue
         if remaining or standings:
             is_empty = False
@@ -62,9 +60,7 @@ def lab_statuses(term: Term) -> Iterator[str]:
             yield f"{short_name(lab)}: {counts if standings else 'not collected'}"
             yield f"  Next: {remaining[0]}" if remaining else f"  {conclusion(term, lab)}"
             yield from (f"  Then: {step}" for step in remaining[1:])
-    if problems:
-        raise CourseError("\n".join(dict.fromkeys(problems)))
-    if is_empty:
+    if is_empty and not problems:
         yield from NOTHING_YET
 
 

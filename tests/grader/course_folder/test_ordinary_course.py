@@ -21,6 +21,7 @@ from nbgrader.converters import Autograde, GenerateAssignment
 from nbgrader.plugins import CsvExportPlugin
 from nbgrader_assignments import cell, write
 
+from autograder.grading.advice import SEE_STATUS
 from autograder.grading.course import CourseError, open_course
 from autograder.grading.doctor import examine_setup
 from autograder.grading.ordinary_course import ignored_settings
@@ -147,7 +148,7 @@ def test_a_customized_course_gets_the_grades_of_nbgrader_and_keeps_them(tmp_path
     expected = state(graded)
     exported = ds101(graded, "export")
     (row,) = csv.DictReader(io.StringIO(exported.stdout))
-    assert (row["last_name"], row["ps1_final"], exported.stderr) == ("Lovelace", "7.8", "")
+    assert (row["last_name"], row["ps1_final"], exported.stderr) == ("Lovelace", "7.8", f"{SEE_STATUS}\n")
     ds101(graded, "feedback", "ps1")
     page = (graded / "fall/work/feedback/ada/ps1/problem.html").read_text(encoding="utf-8")
     assert "Good." in page
