@@ -66,8 +66,10 @@ def lab_statuses(term: Term) -> Iterator[str]:
 
 def labs_with_warnings(term: Term) -> Iterator[str]:
     """Yield the labs that may have stale grades which are not held, so that no other lab's files are read twice."""
+    with suppress(CourseError):  # `lab_statuses` reports these errors.
+        term.prepare(term.course.labs())
     for lab in term.course.labs():
-        with suppress(CourseError):  # `lab_statuses` reports it.
+        with suppress(CourseError):
             if not term.warnings(lab):
                 continue
         yield lab
