@@ -34,7 +34,8 @@ class Lab:
 
     def may_look_all_late(self):
         """Return whether several uploads without an extension are late, and none is known to be on time."""
-        own = {self.submission_of(student) for student in self.submissions if student not in self.policy.extensions}
+        students = [student for student in self.submissions if self.policy.due_day(student) == self.policy.due]
+        own = set(map(self.submission_of, students))
         late = [submission for submission in own if any(upload.day > self.policy.due for upload in submission.uploads)]
         timed = [upload for submission in own for upload in submission.timed]
         return len(late) > 1 and all(upload.day > self.policy.due for upload in timed)

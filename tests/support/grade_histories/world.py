@@ -136,6 +136,8 @@ class World:
             final = grades[student].final if student in grades else None
             if student in grades:
                 properties.check_grade(student, grades[student], self.term.outcomes(self.lab, student))
+                if "--all-late" in grades[student].reason and self.lab.may_look_all_late():
+                    continue  # This hold depends on the other students, so it needs no new fact about this one.
             earlier, facts = self.finals.get(student, (final, None))
             if final != earlier and facts == self.facts_about(student):
                 raise Violation("unstable grade", student, f"{earlier:g} became {final} without a new fact")
