@@ -66,7 +66,7 @@ def test_every_grade_survives_and_nothing_is_graded_again(tmp_path):
     write(submit(old, "ada") / "timestamp.txt", "2026-01-03 12:00:00 UTC")
     submit(old, "bob")
     ds101(clone, "students", write(clone / "class.csv", "id\nada\nbob\ncy\n"))
-    ds101(clone, "groups", write(clone / "groups.csv", "group,student\nRed,bob\nRed,cy\n"))
+    ds101(clone, "groups", write(clone / "groups.csv", "group,student\nRed,bob\nRed,cy\n"), "--lab", "lab01")
     assert run(old)[0]
     with Gradebook(old.db_url) as book:
         written = book.find_grade("reflection-limit", LAB, LAB, "ada")
