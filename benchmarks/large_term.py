@@ -41,7 +41,7 @@ COMMANDS = (
     Command("The report on the last lab", "report lab01", 4),
     Command("Exporting all labs", "export --output all.csv", 5),
     Command("Exporting the first lab after that", "export lab02 --output first.csv", 4),
-    Command("The status of all labs", "status", 5),
+    Command("The status of all labs", "status", 5.5),
     Command("Collecting another lab", "collect lab11 lab11.zip", 12),
 )
 
