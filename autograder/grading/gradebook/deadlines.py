@@ -171,7 +171,9 @@ def parse_deadlines(course: Course) -> Deadlines:
         raise CourseError(f"{FILE} cannot be read ({error.strerror}). Check its permissions.") from error
     _check_columns(table)
     labs, day_first = course.labs(), infer_day_first(row.cells["due"] for row in table.rows)
-    rows, extra_days, statuses = [], Counter[tuple[str, str]](), {}
+    rows: list[RuleRow] = []
+    statuses: dict[tuple[str, str], Status] = {}
+    extra_days = Counter[tuple[str, str]]()
     for line, cells in table.rows:
         with _at_line(line):
             _check_row(cells)

@@ -27,7 +27,8 @@ def section_rules(
     former = {(row.lab, directory.current_id(row.student)): row.section for row in moves}
     for (lab, student), text in former.items():
         members[lab, text].add(student)
-    rules, errors = {}, {}
+    rules: dict[tuple[str, str], DeadlineRule] = {}
+    errors = {}
     for (lab, section), rule in sorted(deadlines.sections.items(), key=lambda item: item[1].due):
         pattern = re.compile(rf"(?:^|{SEPARATOR}){re.escape(section)}(?:$|{SEPARATOR})", re.IGNORECASE)
         found = [key for key in members if key[0] in ("", lab) and pattern.search(" ".join(key[1].split()))]

@@ -131,6 +131,6 @@ def _read_canvas_or_moodle(files: Files, canvas_ids: set[str], strays: Outcome) 
             for info, _ in by_submitter.pop(key):
                 strays.problem(
                     f"{printable(entry_path(info))}: not collected, because it is unclear which number is the user ID. "
-                    "Import the Canvas gradebook with `ds101 students`, and collect the archive again."
+                    "Collect the archive again, together with the Canvas gradebook."
                 )
     return [Submission(entries) for entries in by_submitter.values()]

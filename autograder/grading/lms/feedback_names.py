@@ -52,7 +52,7 @@ def moodle_recipients(directory: Directory, lab: str, students: Iterable[str]) -
         else:
             recipients.unreachable[student] = (
                 "The Moodle participant number is unknown or uncertain. Import a current grading worksheet with "
-                f"`ds101 students WORKSHEET.csv --lab {lab_argument(lab)}`, and check any --match that contradicts it."
+                f"`ds101 collect {lab_argument(lab)} WORKSHEET.csv`, and check any --match that contradicts it."
             )
     return recipients
 
@@ -189,7 +189,7 @@ def _canvas_problem(lab: str, uploads: list[Upload], listed_ids: set[str]) -> st
         return "Canvas accepts feedback files only for submissions that have a file. Send the page yourself."
     parsed = parse_entry(uploads[0].entry, listed_ids)
     if uploads[0].system == CANVAS and parsed and (parsed.guessed or parsed.number != uploads[0].number):
-        return f"The Canvas ID is uncertain. Import the Canvas gradebook with `ds101 students`, and run {collect}."
+        return f"The Canvas ID is uncertain. Run {collect}, and add the Canvas gradebook to that command."
     return ""
 
 

@@ -143,7 +143,7 @@ def for_moodle_worksheet(directory: Directory, grades: Grades, outcome: Outcome)
             continue
         name = full_name(directory.students[student_id])
         rows.append([f"Participant {number}", name or student_id, *cells[student_id], ""])
-    advice = f"has no participant number. Run `ds101 students WORKSHEET.csv --lab {lab_argument(lab)}`"
+    advice = f"has no participant number. Run `ds101 collect {lab_argument(lab)} WORKSHEET.csv`"
     _report(directory, grades, set(students.values()), advice, outcome, needs_listing=False)
     outcome.append(WORKSHEET_ADVICE)
     return ["Identifier", "Full name", "Grade", "Last modified (grade)"], rows
@@ -157,7 +157,7 @@ def for_blackboard(directory: Directory, grades: Grades, outcome: Outcome) -> Ta
         if not title:  # Without the ID, Blackboard would add a text column that is worth no points.
             raise CourseError(
                 f"Blackboard needs the ID of the column for {lab}. Name the assignment {lab} in Blackboard, download "
-                "the gradebook, and import it with `ds101 students`."
+                f"the gradebook, and run `ds101 collect {lab_argument(lab)} GRADEBOOK.csv`."
             )
     omitted = omitted_students(directory, grades, outcome)
     listings = [row for row in directory.listings.values() if not row.successor and row.student not in omitted]
@@ -304,7 +304,8 @@ def _report(
                     reason = "is anonymous. Once Canvas shows the names, download the archive and collect it again"
                 elif needs_listing:
                     reason = (
-                        "is not matched to the class list. Import the list with `ds101 students`, or run "
+                        "is not matched to the class list. Run "
+                        f"`ds101 collect {lab_argument(lab)} GRADEBOOK.csv` with a current gradebook, or "
                         f"`ds101 collect {lab_argument(lab)} --match {shlex.quote(upload.number)}=STUDENT`"
                     )
             outcome.problem(f"Left out of {lab}: {student_id} {reason}.")

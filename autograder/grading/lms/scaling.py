@@ -100,7 +100,7 @@ def _target(directory: Directory, lab: str, stated: str, export_format: str) -> 
         )
     if not maximum:
         file = WORKSHEET if system == MOODLE else "a gradebook that has a column named after the lab"
-        raise CourseError(f"No maximum grade is known for {lab}. Import {file} with `ds101 students`, or {choose}.")
+        raise CourseError(f"No maximum grade is known for {lab}. Import {file} with `ds101 collect`, or {choose}.")
     title = directory.column_title(BLACKBOARD, lab) if export_format == "blackboard" else ""
     if "percentage]" in title.casefold() and maximum != 100:
         raise CourseError(

@@ -68,9 +68,9 @@ def _infer(archive: Archive, sheets: Sequence[Sheet], others: list[tuple[str, Ti
     floor = max((sheet.time for sheet in sheets if sheet.saved < archive.saved), default=datetime.min)
     current = [sheet for sheet in sheets if sheet.time >= floor]
     taken = {_earliest(others, work).time for work, _ in others}
-    for sheet in current:
-        if sheet.saved in archive.partners and sheet.time not in taken and not _is_split(archive, sheet, sheets):
-            return Timing(sheet.time, sheet.time)
+    for joint in current:
+        if joint.saved in archive.partners and joint.time not in taken and not _is_split(archive, joint, sheets):
+            return Timing(joint.time, joint.time)
     partners = [sheet for sheet in current if _is_one_download(archive, sheet, sheets)]
     sheet = next(iter(partners or [sheet for sheet in current if sheet.saved >= archive.saved]), None)
     if sheet is None or any(other.time == sheet.time for _, other in others):
