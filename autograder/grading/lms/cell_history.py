@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Mapping
+from datetime import datetime
 
 from sqlalchemy import String, Text, select
 from sqlalchemy.orm import Mapped, mapped_column
@@ -23,6 +24,7 @@ class CellEvent(Record, eq=False):
     kind: Mapped[str] = mapped_column(String(16))
     text: Mapped[str] = mapped_column(Text)
     maximum: Mapped[float] = mapped_column(default=0.0)  # What a sent grade was out of.
+    saved: Mapped[datetime | None] = mapped_column(default=None)  # The date of the file that showed the value, in UTC.
 
 
 class CellHistory:

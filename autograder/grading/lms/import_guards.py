@@ -2,8 +2,9 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime
 
-from sqlalchemy import JSON, String, delete, select
+from sqlalchemy import JSON, String, delete, select, update
 from sqlalchemy.orm import Mapped, mapped_column
 
 from autograder.grading.course import CourseError
@@ -40,7 +41,7 @@ class ImportedList(Record, eq=False):
 
 
 class RepeatedImportError(CourseError):
-    """A file was imported before, and would now undo something. `reason` says what, without advice."""
+    """A file seems outdated, and would undo something. `reason` says what, without advice."""
 
     def __init__(self, reason: str, command: str) -> None:
         super().__init__(
@@ -49,8 +50,9 @@ class RepeatedImportError(CourseError):
         self.reason = reason
 
 
-def record_import(directory: Directory, class_list: ClassList) -> None:
-    """Remember a file's content and columns."""
+def record_import(directory: Directory, class_list: ClassList, saved: datetime) -> None:
+    """Remember a file's content and columns, and give its date to the values that it has just changed."""
+    directory.session.execute(update(CellEvent).filter_by(kind=SHOWN, saved=None).values(saved=saved))
     directory.session.add(ImportedList(class_list.digest, class_list.system, sorted(_keys(class_list.grade_columns))))
 
 
@@ -62,12 +64,19 @@ def is_outdated(directory: Directory, class_list: ClassList, together: Collectio
     return not set(since) <= partners
 
 
+def shown_cells(directory: Directory, since: datetime = datetime.min) -> dict[str, object]:
+    """Return the values that came from files with a date after `since`, described as in `imported_facts`."""
+    newest = {
+        f"the {event.system} grade of {directory.current_id(event.student)} in {event.lab}": event
+        for event in directory.session.scalars(select(CellEvent).filter_by(kind=SHOWN).order_by(CellEvent.id))
+    }
+    return {cell: event.text for cell, event in newest.items() if event.saved is None or event.saved > since}
+
+
 def imported_facts(directory: Directory) -> dict[str, object]:
     """Return everything that class lists have said, by a description that a message can use."""
     session, missing = directory.session, missing_students(directory)
-    facts: dict[str, object] = {}
-    for event in session.scalars(select(CellEvent).filter_by(kind=SHOWN).order_by(CellEvent.id)):
-        facts[f"the {event.system} grade of {directory.current_id(event.student)} in {event.lab}"] = event.text
+    facts = shown_cells(directory)
     for system, table in COLUMN_TABLES.items():
         for column in session.scalars(select(table)):
             facts[f"the {system} column of {column.lab}"] = column.title, stated_maximum(directory, column.lab, system)

@@ -52,7 +52,7 @@ def import_students(
 
     Raises:
         CourseError: The file is invalid, has no students or contradicts the gradebook. Nothing is changed in that case.
-        RepeatedImportError: The file was imported before, and would undo a newer one. Nothing is changed either.
+        RepeatedImportError: The file seems outdated, and would undo a newer one. Nothing is changed either.
     """
     command = ["ds101", "students", str(path), *(["--lab", short_name(lab)] if lab else [])]
     class_list, outcome = read_class_list(path), Outcome()
@@ -85,8 +85,11 @@ def import_list(
         reasons = class_list.warnings or ["It has no rows below the header, apart from any that start with #."]
         raise CourseError("\n".join([f"No student was imported from {path.name}.", *reasons]))
     earlier_ids = [student.id for student in directory.listed()]
-    is_outdated = not (force or reimport) and import_guards.is_outdated(directory, class_list, lists.values())
-    facts = import_guards.imported_facts(directory) if is_outdated else {}
+    saved = max(download_of(other).saved for other in lists)  # The files of one command belong together.
+    if import_guards.is_outdated(directory, class_list, lists.values()):
+        facts, sign = import_guards.imported_facts(directory), "was imported before"
+    else:
+        facts, sign = import_guards.shown_cells(directory, since=saved), "has an earlier date than an imported file"
     enrollment = _Enrollment(directory, path.name, people)
     student_ids = enrollment.enroll_all()
     present = set(filter(None, student_ids.values()))
@@ -133,10 +136,10 @@ def import_list(
         _save_groups(directory, lab, student_ids)
     _save_grade_columns(directory, class_list, student_ids, outcome)
     _save_accounts(directory, student_ids, outcome)
-    if facts and (changes := import_guards.changes_since(directory, facts)):
-        reason = f"{path.name} was imported before, so it may be outdated. It would change {changes}."
+    if facts and not (force or reimport) and (changes := import_guards.changes_since(directory, facts)):
+        reason = f"{path.name} {sign}, so it may be outdated. It would change {changes}."
         raise import_guards.RepeatedImportError(reason, forced)
-    import_guards.record_import(directory, class_list)
+    import_guards.record_import(directory, class_list, saved)
     return download
 
 

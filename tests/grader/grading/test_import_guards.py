@@ -1,5 +1,6 @@
 """A class list from another course or assignment is refused, and one that would undo a newer one is a question."""
 
+import os
 from unittest.mock import patch
 
 import pytest
@@ -151,3 +152,18 @@ def test_an_earlier_file_is_a_question_at_a_terminal(course: Course, monkeypatch
         system.stdin.isatty.return_value = True
         assert CliRunner().invoke(app, "students old.csv", input="n\n").exit_code == 1
         assert "No longer excused" in CliRunner().invoke(app, "students old.csv", input="y\n").stdout
+
+
+def test_an_older_download_that_was_never_imported_does_not_hide_a_correction(course: Course) -> None:
+    enroll(course, canvas("ab", "9"), saved=2_000_000)
+    enroll(course, canvas("cd", "5"), saved=1_000_000)  # Another section may have been downloaded first.
+    before = facts(course)
+    with pytest.raises(RepeatedImportError, match=r"has an earlier date.* the Canvas grade of a in"):
+        enroll(course, canvas("ab", "5"), saved=1_000_000)
+    assert facts(course) == before
+    enroll(course, canvas("cd", "6"), saved=1_500_000)
+    path = course.root / "class.csv"
+    path.write_text(canvas("ab", "5"), encoding="utf-8")
+    os.utime(path, (1_000_000, 1_000_000))
+    import_students(course, path, force=True)
+    import_students(course, path)  # The question is asked only once.
