@@ -20,6 +20,7 @@ from autograder.grading.submissions.attempts import UNKNOWN
 from autograder.grading.submissions.best_version import version_doubt
 from autograder.grading.submissions.group_times import unshared_times
 from autograder.grading.submissions.history import read_history, version_folder
+from autograder.grading.submissions.late_days import all_excused
 from autograder.grading.submissions.late_uploads import time_range, time_request
 from autograder.grading.submissions.lms_times import Change, pending_changes
 from autograder.grading.submissions.submission_files import TIMESTAMP, read_submission
@@ -32,15 +33,17 @@ def doubtful_times(directory: Directory, deadlines: Deadlines, lab: str, student
     changes = defaultdict(list)
     for change in pending_changes(directory, deadlines, lab, students):
         changes[change.student].append(change)
-    doubts = all_late_holds(directory, deadlines, lab)
+    doubts, excused = all_late_holds(directory, deadlines, lab), all_excused(directory, deadlines, lab)
     new_times = [*unshared_times(directory, lab, students), *entered_times(directory, deadlines, lab)]
     unwritten = {student for time in new_times for student in time.outdated.values()}
     for submission in submissions_of(directory.session, lab, students):
-        time_doubt = _time_doubt(directory, deadlines, submission, changes[submission.student_id])
-        if submission.student_id in unwritten:
-            doubts[submission.student_id] = f"The submission time has changed. Run `ds101 grade {lab_argument(lab)}`."
+        student = submission.student_id
+        # An excused student has no penalty, whatever the time.
+        time_doubt = "" if student in excused else _time_doubt(directory, deadlines, submission, changes[student])
+        if student in unwritten:
+            doubts[student] = f"The submission time has changed. Run `ds101 grade {lab_argument(lab)}`."
         elif reason := version_doubt(directory, deadlines, submission) or time_doubt:
-            doubts[submission.student_id] = reason
+            doubts[student] = reason
     return doubts
 
 

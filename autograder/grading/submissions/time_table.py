@@ -51,7 +51,7 @@ def update_times(course: Course, lab: str) -> list[str]:
     if needed:
         messages.append(
             f"The time of {len(needed)} {plural(len(needed), 'upload')} is unknown, and may affect the penalty. "
-            f"Enter each one in {TIME_TABLE} as your LMS shows it, such as Oct 13 at 9:04am."
+            f"Fill in {TIME_TABLE}, with times as your LMS shows them, such as Oct 13 at 9:04am."
         )
     return messages
 
@@ -87,7 +87,8 @@ def _needed_rows(directory: Directory, deadlines: Deadlines, lab: str) -> dict[s
     rows = {}
     for student in submissions(course.folder("submitted"), lab, course.labs()):
         rule, upload = deadlines.rule(lab, student), directory.upload_of(lab, student)
-        if rule is None or student in excused:
+        # An excused student's time can still decide which version is the best.
+        if rule is None or (student in excused and not course.counts_best):
             continue
         history = read_history(course, student, lab)
         for name in sorted({LATEST, history.counted}):

@@ -117,6 +117,9 @@ KNOWN_FAULTS = {
         "course blackboard best; late_days 3; in clocks due 13; upload cy held blank 15; upload cy held a 15; collect; "
         "grade; mark ann low; settle"
     ),
+    "an excused student's time is unknown": (
+        "course canvas latest; status cy excused; upload cy zero blank 15; settle"
+    ),
     "feedback is released through the exchange after a grade is withheld": (
         "course exchange latest; upload ada good blank 10; upload bob good blank 10; collect; grade; feedback; "
         "status bob withheld; release"

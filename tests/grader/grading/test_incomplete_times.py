@@ -154,7 +154,7 @@ def test_grades_of_an_earlier_release_keep_their_times(course: Course) -> None:
 
 def test_late_canvas_work_is_on_time_if_it_was_first_collected_by_the_students_deadline(course: Course) -> None:
     set_rules(course, RULE)
-    assert "Enter each one in submission-times.csv" in collect_late(course, 15, 3)
+    assert "Fill in submission-times.csv" in collect_late(course, 15, 3)
     grade(course)
     assert held(course) == {"ida"}
     set_rules(course, RULE, EXTENSION)
