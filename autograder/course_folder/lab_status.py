@@ -48,9 +48,9 @@ def lab_statuses(term: Term) -> Iterator[str]:
     for lab in term.course.labs():
         try:
             standings, remaining = term.grades(lab).values(), list(steps(term, lab))
-        except CourseError as error:  # A row of deadlines.csv is unclear, for this lab or for an earlier one.
+        except CourseError as error:  # A row of deadlines.csv is unclear, and it may be another lab's.
             if str(error) not in problems:
-                yield f"No grade of {short_name(lab)} can be computed.\n  Next: {error}"
+                yield f"Some grades cannot be computed.\n  Next: {error}"
             problems.add(str(error))
             continue
         if remaining or standings:

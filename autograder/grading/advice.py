@@ -10,6 +10,10 @@ from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.missing_attempts import attempt_warnings
 
 SEE_STATUS = "Next: Run `ds101 status` to see what is left to do."
+UPLOAD_ADVICE = (
+    "Upload the file to your LMS. If you have changed grades there since you last downloaded the gradebook, first pass "
+    "a new download to `ds101 collect`, and export again. Otherwise, the upload replaces those grades."
+)
 
 
 def advice(term: Term, lab: str, notes: Iterable[str] = (), page: Path | None = None) -> list[str]:

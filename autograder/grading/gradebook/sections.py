@@ -9,6 +9,7 @@ from autograder.grading.gradebook.deadlines import FILE, DeadlineRule, Deadlines
 from autograder.grading.gradebook.identity import Directory, FormerSection, ListEntry
 
 SEPARATOR = r"(?:,? and |, ?|; ?)"  # Canvas writes "A and B" or "A, B, and C" for a student in several sections.
+NO_SECTIONS = "Write a table with the columns id and section, and pass it to `ds101 collect` like a gradebook."
 
 
 def section_rules(
@@ -36,6 +37,6 @@ def section_rules(
             rules |= {(lab, student): rule for student in members[key] if key[0] or (lab, student) not in former}
         if not found:
             known = ", ".join(f'"{text}"' for text in sorted(set(current.values()) - {""}))
-            advice = f"Its sections are {known}." if known else 'Import one that has a "section" column.'
+            advice = f"Its sections are {known}." if known else NO_SECTIONS
             errors[lab, section] = f'{FILE} has a row for "{section}", but the class list has no such section. {advice}'
     return rules, errors

@@ -1,18 +1,19 @@
 """Remember the grades that each lab had at its last export, to tell whether another export is due.
 
 No grade and no export depends on these rows. A cell that the export skipped, because a person had edited it in the LMS,
-is recorded like any other: the instructor has been told about it, and may keep the edit.
+is recorded like any other: the export has named it, and the instructor may keep the edit.
 """
 
 from sqlalchemy import JSON, String, select
 from sqlalchemy.orm import Mapped, mapped_column
 
 from autograder.grading.gradebook.deadlines import EXCUSED, WITHHELD
-from autograder.grading.gradebook.identity import Directory, Participant, Record, open_directory
+from autograder.grading.gradebook.identity import Directory, Record, open_directory
 from autograder.grading.lms.cell_history import CellEvent
 from autograder.grading.lms.missing_work import current_zeros
 from autograder.grading.lms.placement import Outcome
 from autograder.grading.lms.scaling import SYSTEMS
+from autograder.grading.parsing.archive_names import MOODLE
 from autograder.grading.submissions.finality import Term
 from autograder.grading.submissions.late_days import all_excused
 
@@ -31,8 +32,8 @@ def lms_format(directory: Directory, lab: str) -> str:
     session = directory.session
     if (last := session.get(LastExport, lab)) and last.system:
         return last.system
-    if session.scalar(select(Participant.number).filter_by(lab=lab).limit(1)):
-        return "moodle-worksheet"
+    if any(upload.is_anonymous for upload in directory.uploads if (upload.lab, upload.system) == (lab, MOODLE)):
+        return "moodle-worksheet"  # Only a worksheet can identify these students.
     systems = [upload.system for upload in sorted(directory.uploads, key=lambda upload: upload.lab != lab)]
     systems += session.scalars(select(CellEvent.system).distinct())
     return next((system.lower() for system in systems if system.lower() in SYSTEMS), "")

@@ -305,8 +305,8 @@ def _report(
                 elif needs_listing:
                     reason = (
                         "is not matched to the class list. Run "
-                        f"`ds101 collect {lab_argument(lab)} GRADEBOOK.csv` with a current gradebook, or "
-                        f"`ds101 collect {lab_argument(lab)} --match {shlex.quote(upload.number)}=STUDENT`"
+                        f"`ds101 collect {lab_argument(lab)}` with a current gradebook, with --yes to accept a "
+                        f"proposed match, or with --match {shlex.quote(upload.number)}=STUDENT"
                     )
             outcome.problem(f"Left out of {lab}: {student_id} {reason}.")
         for reason, student_ids in held.items():

@@ -54,10 +54,6 @@ def give_zeros(course: Course, lab: str) -> Outcome:
     outcome += [f"No zero for {student}: {obstacle}" for student, obstacle in obstacles.items() if obstacle]
     if zeros:
         outcome.append(f"Zero for missing work in {lab}: {', '.join(zeros)}.")
-        outcome.append(
-            "Import a current gradebook before you export, so that no zero replaces a grade in the LMS: "
-            f"`ds101 collect {lab_argument(lab)} gradebook.csv`."
-        )
     else:
         outcome.append(f"No zero was given in {lab}.")
     return outcome
@@ -122,7 +118,7 @@ def _unmatched_work(directory: Directory, lab: str) -> str:
     names = ", ".join([*unlisted, *invalid_folders(directory.course.folder("submitted"), lab)])
     return names and (
         f"The work of {names} is not matched to the class list. Import a newer list, rename the folder, or run "
-        f"`ds101 collect {lab_argument(lab)}` with --match or --discard."
+        f"`ds101 collect {lab_argument(lab)}` with --yes, --match or --discard."
     )
 
 

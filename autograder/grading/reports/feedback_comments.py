@@ -138,7 +138,7 @@ def _format_comment(
 
 
 def _marked_rubric(rubric: list[str], missed: list[str], grade: Grade) -> list[tuple[str, str]]:
-    """Return each item with its mark. If the grader typed other points, it is unknown which items earned them."""
+    """Return each item with its state. If the grader typed other points, it is unknown which items earned them."""
     is_exact = isclose(grade.manual_score, grade.max_score * (1 - len(missed) / len(rubric)), abs_tol=0.01)
     return [(item, "missed" if item in missed else "earned" if is_exact else "unmarked") for item in rubric]
 

@@ -1,4 +1,4 @@
-"""Keep a lab's grading page, which `ds101 answers` writes if it has no options, in step with the gradebook."""
+"""Keep a lab's grading page, which `ds101 answers` writes if it has no options, up to date."""
 
 import os
 from collections import Counter

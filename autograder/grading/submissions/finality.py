@@ -43,7 +43,7 @@ from autograder.grading.submissions.time_holds import penalty_holds
 from ds101 import __version__
 
 UNGRADED = "The current submission has not been graded. Run ds101 grade."
-NOT_REVIEWED = "Manual grading is not finished. Use `ds101 answers` to finish it."
+NOT_REVIEWED = "Manual grading is not finished. Finish it on the grading page."
 
 
 class Standing(NamedTuple):

@@ -58,7 +58,7 @@ def time_range(
 
 
 def time_request(course: Course, lab: str) -> str:
-    """Return the sentence that asks for a time that is not certain."""
+    """Return the advice for a grade that is held because its time is not certain."""
     command = f"`ds101 grade {lab_argument(lab)}`"
     if (course.root / TIME_TABLE).exists():
         return f"Enter the time in {TIME_TABLE}, and run {command}."

@@ -71,11 +71,12 @@ def test_the_page_opens_with_arithmetic_that_ends_in_the_exported_grade(course):
         f"Your grade: {final} of 36",
         "Task 1 · Encode a message A grader changed this from",
         "Reflection: 3. The size limit 1 2 Extra credit Reflection: 3. The size limit +0.5",
-        f"Points earned {raw} 36 Late penalty: 20% of {raw} \N{MINUS SIGN}{penalty} Total {final} 36",
+        f"Points earned {raw} 36 Late penalty: 20% of {raw} \N{MINUS SIGN}{penalty} Total This is ",
+        f"out of another maximum. {final} 36",
         "Submitted Saturday, October 17, 2020, at 11:20 EDT",
         "Deadline Wednesday, October 14, 2020, at 23:59 EDT This includes your extension of 2 days.",
         "A grace period of 15 minutes follows. Days late 3 You submitted 2 days, 11 hours, 6 minutes after",
-        "Free days used 1 This lab used 1 late day, which leaves 0",
+        "Free days used 1 This lab used 1 free late day, which leaves 0",
         "Charged days 2 2 days \N{MULTIPLICATION SIGN} 10% = 20%",
     ):
         assert expected in text_of(page)

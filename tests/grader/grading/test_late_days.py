@@ -175,7 +175,7 @@ def test_withheld_feedback_reaches_no_route_until_the_status_is_cleared(course: 
     write_rows(course)
     ds101(course.root, "feedback", "ps1")
     [released] = release_feedback(course, "ps1")
-    assert "This lab used 2 late days, which leaves 1 for all labs that are due after it." in released
+    assert "This lab used 2 free late days, which leaves 1 for all labs that are due after it." in released
 
 
 def test_no_member_of_a_group_receives_another_ones_balance(course: Course) -> None:

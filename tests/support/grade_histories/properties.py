@@ -74,7 +74,7 @@ def check_feedback_score(student, page, grade):
 
 def check_feedback_days(student, page, scenarios):
     text = " ".join(page.split())
-    sentence = re.search(r"This lab used (\d+) late days?\b(?:, which leaves (\d+) for|, and your balance)", text)
+    sentence = re.search(r"This lab used (\d+) free late days?\b(?:, which leaves (\d+) for|, and your balance)", text)
     for outcomes in scenarios:
         allowed = {(str(outcome.days), left) for outcome in outcomes for left in (str(outcome.left), None)}
         if not sentence or sentence.groups() not in allowed:
