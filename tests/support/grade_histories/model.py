@@ -142,6 +142,11 @@ class Submission:
             for question in QUESTIONS:
                 if all(work.subject(question) != other.subject(question) for other in seen):
                     self._succeed(question, work, work.automatic(question, tests))
+        elif self.shown and work != self.shown:
+            # A version that lost when it arrived may be shown for the first time, and is then held like new work.
+            for question in CHECKS:
+                if self.judgment(question, self.shown).holds_successor(work.automatic(question, tests), is_check=True):
+                    self.judgment(question, work).may_be_flagged = True
         self.shown = work
         self.unseen = set()
 
@@ -222,6 +227,8 @@ class Submission:
         # An undecided check that could only lead to a tie does not hold the grade.
         decided = [version for version in tied if None not in self.scores(student, policy, version.work, CHECKS)]
         tied = decided or tied
+        flagged = {subject for (_, subject), judgment in self.judgments.items() if judgment.may_be_flagged}
+        certain = [version for version in tied if version.work not in flagged]
 
         def last_copy(version):
             return max(upload for upload in self.collected if upload.work == version.work)
@@ -230,4 +237,4 @@ class Submission:
             return min(upload for upload in self.collected if upload.work == version.work)
 
         # The manual does not say which copy of the same work counts as the later version.
-        return [max(tied, key=last_copy), max(tied, key=first_copy)]
+        return [max(versions, key=key) for versions in (tied, certain or tied) for key in (last_copy, first_copy)]
