@@ -6,7 +6,6 @@ one run, without the time that it takes to import the grader.
 """
 
 import os
-import resource
 import shutil
 import sqlite3
 import tempfile
@@ -25,7 +24,15 @@ LABS = ("lab02", "lab03", "lab04", "lab05", "lab06", "lab09", "lab10", "lab12", 
 DUE = {lab: datetime(2025, 1, 6, 12) + timedelta(weeks=week) for week, lab in enumerate(LABS)}
 FIRST = "s0000"
 DS101 = ("-c", "from ds101.cli import main; main()")
-IMPORTS = ("-c", "import ds101.cli, autograder.commands, autograder.grading.lms.archives")
+# The imports vary by more than a small class's collection takes, so they cannot be measured separately and subtracted.
+TIMED = """
+import time, pathlib, ds101.cli, autograder.commands, autograder.grading.lms.archives
+start = time.process_time()
+try:
+    ds101.cli.main()
+finally:
+    pathlib.Path("cpu-seconds").write_text(str(time.process_time() - start))
+"""
 
 
 class Command(NamedTuple):
@@ -55,20 +62,17 @@ def compare() -> list[Comparison]:
         shutil.copytree(small, large, symlinks=True)
         add_students(small, SMALL)
         add_students(large, LARGE)
-        imports = min(cpu_time(small, *IMPORTS) for _ in range(3))
         comparisons = []
         for title, arguments, at_most in COMMANDS:
-            ours, peer = (cpu_time(root, *DS101, *arguments.split()) - imports for root in (large, small))
+            ours, peer = (cpu_time(root, *arguments.split()) for root in (large, small))
             comparisons.append(Comparison(title, "ms", ours, peer, at_most=at_most))
     return comparisons
 
 
-def cpu_time(root: Path, *command: str) -> float:
-    """Run Python in a course, and return its CPU time in milliseconds."""
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    run(root, *command)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return 1000 * (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+def cpu_time(root: Path, *arguments: str) -> float:
+    """Run a command of ds101 in a course, and return its CPU time in milliseconds."""
+    run(root, "-c", TIMED, *arguments)
+    return 1000 * float((root / "cpu-seconds").read_text(encoding="utf-8"))
 
 
 def released(lab: str) -> Path:
