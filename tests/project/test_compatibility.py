@@ -370,7 +370,8 @@ def test_a_course_keeps_its_late_days_its_statuses_and_the_grade_of_a_replaced_a
     assert exported() == files["course/marks.csv"]
 
     first_answer = recorded.with_name(f"{SOLVED}.ipynb").read_text(encoding="utf-8")
-    record.collect_from_moodle(course, ["ada"], first_answer, "3 January 2026, 11:00 AM")
+    # Work that returns may be from a copy of an old archive, so the instructor has to confirm it.
+    record.collect_from_moodle(course, ["ada"], first_answer, "3 January 2026, 11:00 AM", "--force")
     run_module(course, "ds101", "grade", "lab05", "--student", "ada")
     expected = list(csv.DictReader(files["course/first-marks.csv"].decode().splitlines()))
     rows = list(csv.DictReader(exported().decode().splitlines()))

@@ -244,4 +244,4 @@ def grade_and_return_feedback(hub):
     assert hub.api(INSTRUCTOR, "formgrader/api/assignment/votes/release_feedback", {})["success"]
     hub.click("fetch_feedback")
     (feedback,) = hub.student_file("labs/votes/feedback").glob("*/votes.html")
-    assert "4.0 / 4.0" in feedback.read_text(encoding="utf-8")
+    assert "Your grade: 4 of 4" in feedback.read_text(encoding="utf-8")

@@ -271,4 +271,5 @@ def test_formgrader_and_feedback_pages_contain_no_student_scripts(course: Course
     for page in (server(f"/formgrader/submissions/{identity}/"), feedback_html(course, "unchanged")):
         assert page.count("<strong>shown</strong>") == 2
         assert "<script>alert" not in page
-        assert "onerror" not in page
+        # The feedback shows a student's markup as text, in which the word may remain.
+        assert "onerror" not in page.replace("&lt;img src=x onerror='alert()'&gt;", "")

@@ -311,7 +311,7 @@ def moodle_course(folder: Path) -> None:
             archive.add(course, "course", filter=_archived)
 
 
-def collect_from_moodle(course: Path, students: Iterable[str], notebook: str, time: str) -> None:
+def collect_from_moodle(course: Path, students: Iterable[str], notebook: str, time: str, *options: str) -> None:
     """Read a worksheet and an archive in which each of the students has submitted a notebook at this time."""
     from grading_lms import moodle
 
@@ -325,7 +325,7 @@ def collect_from_moodle(course: Path, students: Iterable[str], notebook: str, ti
                 rows.append(f'Participant {number},{name},{student}@example.edu,"{time}"')
         worksheet.write_text("\n".join(rows) + "\n", encoding="utf-8")
         run_module(course, "ds101", "students", worksheet, "--lab", "lab05")
-        run_module(course, "ds101", "collect", "lab05", archive)
+        run_module(course, "ds101", "collect", "lab05", archive, *options)
 
 
 def hand_in(course: Path, student: str, source: Path, time: str) -> None:
