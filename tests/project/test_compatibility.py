@@ -372,7 +372,7 @@ def test_a_course_keeps_its_late_days_its_statuses_and_the_grade_of_a_replaced_a
     first_answer = recorded.with_name(f"{SOLVED}.ipynb").read_text(encoding="utf-8")
     # Work that returns may be from a copy of an old archive, so the instructor has to confirm it.
     record.collect_from_moodle(course, ["ada"], first_answer, "3 January 2026, 11:00 AM", "--force")
-    run_module(course, "ds101", "grade", "lab05", "--student", "ada")
+    run_module(course, "ds101", "grade", "lab05", "--student", "ada", "--all-late")  # The whole class is late.
     expected = list(csv.DictReader(files["course/first-marks.csv"].decode().splitlines()))
     rows = list(csv.DictReader(exported().decode().splitlines()))
     version = json.loads(files["course/ds101-course.json"])["checks"]["lab05"]

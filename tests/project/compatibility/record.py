@@ -295,7 +295,7 @@ def moodle_course(folder: Path) -> None:
         with (course / "my_course.py").open("a", encoding="utf-8") as settings:
             settings.write("c.Ds101.late_days = 3\n")
         collect_from_moodle(course, MOODLE_NUMBERS, nbformat.writes(notebook), "3 January 2026, 9:00 AM")
-        run_module(course, "ds101", "grade", "lab05")
+        run_module(course, "ds101", "grade", "lab05", "--all-late")
         page, grades = Path(temporary, "answers.html"), Path(temporary, "grades.csv")
         run_module(course, "ds101", "answers", "lab05", "--student", "ada", "--output", page)
         graders_file(page, grades)
