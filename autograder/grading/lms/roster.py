@@ -86,7 +86,10 @@ def import_list(
         raise CourseError("\n".join([f"No student was imported from {path.name}.", *reasons]))
     earlier_ids = [student.id for student in directory.listed()]
     saved = max(download_of(other).saved for other in lists)  # The files of one command belong together.
-    if import_guards.is_outdated(directory, class_list, lists.values()):
+    facts: dict[str, object]
+    if force or reimport:
+        facts, sign = {}, ""
+    elif import_guards.is_outdated(directory, class_list, lists.values()):
         facts, sign = import_guards.imported_facts(directory), "was imported before"
     else:
         facts, sign = import_guards.shown_cells(directory, since=saved), "has an earlier date than an imported file"
@@ -136,7 +139,7 @@ def import_list(
         _save_groups(directory, lab, student_ids)
     _save_grade_columns(directory, class_list, student_ids, outcome)
     _save_accounts(directory, student_ids, outcome)
-    if facts and not (force or reimport) and (changes := import_guards.changes_since(directory, facts)):
+    if facts and (changes := import_guards.changes_since(directory, facts)):
         reason = f"{path.name} {sign}, so it may be outdated. It would change {changes}."
         raise import_guards.RepeatedImportError(reason, forced)
     import_guards.record_import(directory, class_list, saved)
