@@ -86,7 +86,7 @@ class FormgraderSteps(World):
             raise Violation("foreign comment", student, f"{text} was typed beside another answer")
 
     def _type(self, student, question, field, points):
-        """Change one field in a tab. The page also sends the other one, which somebody may have changed since."""
+        """Change one field in a tab. The page also sends the other one, which another grader may have changed."""
         if not (tab := self._return_to_tab(student, question)):
             return
         before = formgrader.get_grade(self.name, student, question)

@@ -192,7 +192,7 @@ class _Generator:
     def open_tabs(self):
         for student, question in self.tabs:
             points = self._points(question)
-            if self._chance(0.5):  # Somebody else changes the grade first.
+            if self._chance(0.5):  # Another grader changes the grade first.
                 edit = f"{student} {question} {self._points(question)}"
                 yield self.pick([f"override ann {edit} --overwrite", f"edit {edit}", self._extra(student, question)])
             typed = [f"type {student} {question} {points}", f"type_comment {student} {question}"]

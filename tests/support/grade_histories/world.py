@@ -39,7 +39,7 @@ class World:
         self.announcements = {}  # by student
         self.published = {}  # each student's final grade at the last export for an LMS
         self.run_command = call  # Some steps repeat or interrupt the command instead.
-        self.worksheets = set()  # the texts of those that have been imported
+        self.worksheets = set()  # the content of each imported worksheet
         self.is_copying = False
         term.labs.append(self.lab)
         driver.write_lab(name)
