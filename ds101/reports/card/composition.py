@@ -29,7 +29,8 @@ SENTENCE_BREAK = re.compile(r"(?<=[^.]\.) (?=[A-Z`])")
 # A stub's docstring describes the finished method.
 ONLY_THIS_STEP = "Replace its `raise NotYet`. For now, write only what this step needs."
 FIX_ERROR_FIRST = "Fix this error first. It can make other steps fail too."
-FULL_POINTS_ANYWAY = "This task has full points anyway. A step can be wrong about an unusual design."
+FULL_POINTS_ANYWAY = "This task has full points anyway."
+MISSED_BY_TRIALS = "This step shows a bug that the graded trials missed. With another seed, it can cost points."
 POINTS_CAN_FALL = "Points can fall until all steps work."
 NOT_COUNTED = Footer("Points not counted", note="Run the cell again to count them.")
 
@@ -47,7 +48,8 @@ def step_card(lab: Lab, climb: "Climb") -> Card:
     evidence = step_evidence(climb)
     index = climb.next_index
     step, result = climb.ladder.steps[index], climb.results[index]
-    notes += tuple(filter(None, (result.note, _prerequisite_note(lab, climb))))
+    assumption = "" if result.to_do else _assumption_of(climb)
+    notes += tuple(filter(None, (result.note, assumption, _prerequisite_note(lab, climb))))
     card = Card(
         title, _status(result), f"Step {index + 1}", step.title, "", notes=notes, steps=steps, evidence=evidence
     )
@@ -117,7 +119,7 @@ def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
         return remarks
     task = [prop for prop in report.asked if report.task_of(prop) == report.shown_task]
     if report.is_complete and all(prop in report.passing for prop in task):
-        remarks.append(Remark(FULL_POINTS_ANYWAY))
+        remarks.append(_remark_on_full_points(climb, shown))
     elif any(prop in report.passing for prop in task):
         remarks.append(Remark(POINTS_CAN_FALL))
     elif climb.working and report.is_complete and not report.failures:
@@ -128,6 +130,20 @@ def remarks_below(report: ReportContent, card: Card | None) -> list[Remark]:
         where = ", run this in a new cell" if notebook_display() else ""
         remarks.append(Remark(f"To see a graded failure{where}", call))
     return remarks
+
+
+def _assumption_of(climb: "Climb") -> str:
+    """Return the reason why a correct design may fail the climb's next step, if there is one."""
+    assumes = climb.ladder.steps[climb.next_index].assumes
+    return f"This step assumes that {assumes}. The task does not require that." if assumes else ""
+
+
+def _remark_on_full_points(climb: "Climb", shown: str) -> Remark:
+    """Explain why a task has full points although a step fails. `shown` is the text of the card."""
+    assumption = _assumption_of(climb)
+    if not assumption:
+        return Remark(MISSED_BY_TRIALS)
+    return Remark(FULL_POINTS_ANYWAY if assumption in shown else f"{FULL_POINTS_ANYWAY} {assumption}")
 
 
 def _evidence_of(report: ReportContent, prop: Property) -> Evidence:
