@@ -41,6 +41,7 @@ returns a `CheckResult`, which is inconclusive if the run did not exercise the p
 - stage_workers.py    processes that run a check's later stages in the meantime
 - base.py             what every stage can do, and the base class of those that run trials
 - aim.py              `Aim`, the situation that a stage's trials are scripted to produce
+- fault_series.py     faults that follow each other for a whole period
 - load.py             the stage in which many clients keep retrying at once
 - student_nodes.py    subclasses of a student's node with settings or stub handlers
 - explanations/       turning a failing run into the counterexample that a report shows

@@ -50,4 +50,14 @@ def test_the_part_that_grows_is_named_and_a_larger_constant_is_not(place, named)
         early = world.call("n1", Measure())
         for number in range(20):
             world.call("n1", Add(place, number))
-        assert growth_sentence(early, world.call("n1", Measure())) == f"It grew most in {named}."
+        lines = growth_sentence(early, world.call("n1", Measure())).splitlines()
+    assert lines[0] == f"It grew most in {named}."
+
+
+def test_the_oldest_values_of_the_part_that_grows_are_shown():
+    with Simulation(measurable(Keeper), n=1) as world:
+        early = world.call("n1", Measure())
+        for number in range(20):
+            world.call("n1", Add("attribute", number))
+        lines = growth_sentence(early, world.call("n1", Measure())).splitlines()
+    assert lines[1:] == ["`self.learned` has 20 items: 0: 'value 0', 1: 'value 1', …"]

@@ -1,24 +1,32 @@
 """Measure the size of a node's state, and name the part of it that has grown.
 
 >>> early = Measured(900, {"self.table": 600})
->>> late = Measured(5_000, {"self.table": 650, "self.raft": 4_100, "self.raft.log": 4_000})
->>> growth_sentence(early, late)
-'It grew most in `self.raft.log`.'
+>>> sizes = {"self.table": 650, "self.raft": 4_100, "self.raft.log": 4_000}
+>>> late = Measured(5_000, sizes, {"self.raft.log": _contents(list(range(500)))})
+>>> print(growth_sentence(early, late))
+It grew most in `self.raft.log`.
+`self.raft.log` has 500 items: 0, 1, …
 """
 
 import re
+from collections import deque
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import islice
 from typing import Any
 
 from ds101.introspection.code_transfer import dump_without_classes
 from ds101.model.messages import Message
 from ds101.model.node import Node, attributes_of, on
-from ds101.text import join_names
+from ds101.model.stable_text import stable_repr
+from ds101.text import counted, join_names, plain, truncate
 
 SCALARS = (bool, int, float, type(None))
 MAX_STORAGE_NAMES = 8  # With more, the keys are data, and the storage is named as a whole.
 MAX_NAME_LENGTH = 60
 MAX_NAMED = 3
+MIN_DESCRIBED_SIZE = 200  # In bytes. A smaller part cannot explain a failure.
+SHOWN_ITEMS = 2
+MAX_ITEM_LENGTH = 70
 MIN_SHARE = 0.25  # A part is named if it has grown by this share of the largest growth.
 MAIN_SHARE = 0.8  # A member with this share of its owner's growth is named instead of the owner.
 
@@ -35,10 +43,12 @@ class Measured(Message):
     Attributes:
         size: The size of the whole state. Only this decides a verdict.
         parts: The size of each part that could grow, by the expression that the node's code would use for it.
+        contents: A description of what each of the larger parts holds.
     """
 
     size: int
     parts: dict[str, int] | None = None
+    contents: dict[str, str] | None = None
 
     __ds101_shown_as__ = ("state", "size")
 
@@ -49,8 +59,10 @@ def measurable(part: type[Node]) -> type[Node]:
     @on(Measure)
     def measure(self: Any, _: Measure, sender: str) -> None:
         attributes, storage = attributes_of(self), dict(self.storage)
-        parts = {name: _size(value) for name, value in _parts(attributes, storage) if not isinstance(value, SCALARS)}
-        self.send(sender, Measured(_size((attributes, storage)), parts))
+        parts = {name: value for name, value in _parts(attributes, storage) if not isinstance(value, SCALARS)}
+        sizes = {name: _size(value) for name, value in parts.items()}
+        contents = {name: _contents(parts[name]) for name in sizes if sizes[name] >= MIN_DESCRIBED_SIZE}
+        self.send(sender, Measured(_size((attributes, storage)), sizes, contents))
 
     return type(part.__name__, (part,), {"_measure": measure, "_is_measured": True, "__module__": part.__module__})
 
@@ -61,7 +73,7 @@ def peak(measurements: Iterable[Measured]) -> Measured:
 
 
 def growth_sentence(early: Measured, late: Measured) -> str:
-    """Return a sentence that names the parts that have grown the most between two measurements."""
+    """Return a sentence that names the parts that have grown the most, and a line with the contents of each."""
     before = early.parts or {}
     growth = {name: size - before.get(name, 0) for name, size in (late.parts or {}).items()}
     for owner in list(growth):
@@ -71,8 +83,29 @@ def growth_sentence(early: Measured, late: Measured) -> str:
         for name in [owner] if explains_owner else members:
             growth[name] = 0
     ranked = sorted((name for name in growth if growth[name] > 0), key=lambda name: (-growth[name], name))
-    named = [f"`{name}`" for name in ranked[:MAX_NAMED] if growth[name] >= MIN_SHARE * growth[ranked[0]]]
-    return f"It grew most in {join_names(named)}." if named else "It grew in many small attributes."
+    named = [name for name in ranked[:MAX_NAMED] if growth[name] >= MIN_SHARE * growth[ranked[0]]]
+    if not named:
+        return "It grew in many small attributes."
+    contents = late.contents or {}
+    lines = [f"It grew most in {join_names(f'`{name}`' for name in named)}."]
+    lines += [f"`{name}` has {contents[name]}" for name in named if contents.get(name)]
+    return "\n".join(lines)
+
+
+def _contents(value: object) -> str:
+    """Describe a collection by its length and its first items. Those are the oldest, and so the likeliest leaks."""
+    if isinstance(value, dict):
+        items = [f"{stable_repr(key)}: {stable_repr(item)}" for key, item in islice(value.items(), SHOWN_ITEMS)]
+    elif isinstance(value, list | tuple | deque):
+        items = [stable_repr(item) for item in islice(value, SHOWN_ITEMS)]
+    elif isinstance(value, set | frozenset):
+        items = sorted(map(stable_repr, value))[:SHOWN_ITEMS]  # A set's order can differ between runs.
+    else:
+        return ""
+    shown = [plain(truncate(item, MAX_ITEM_LENGTH)) for item in items]
+    if len(value) > len(shown):
+        shown.append("…")
+    return f"{counted(len(value), 'item')}: {', '.join(shown)}"
 
 
 def _size(value: object) -> int:
@@ -92,4 +125,5 @@ def _parts(attributes: Mapping[str, Any], storage: Mapping[str, Any]) -> Iterato
     for key, value in storage.items():
         families.setdefault(re.sub(r"\d+", "…", key)[:MAX_NAME_LENGTH], {})[key] = value
     if len(families) <= MAX_STORAGE_NAMES:
-        yield from ((f"self.storage[{family!r}]", values) for family, values in families.items())
+        for family, values in families.items():
+            yield f"self.storage[{family!r}]", values.get(family, values)  # A key without a number has one value.
