@@ -29,6 +29,7 @@ class CrashKind(StrEnum):
     PROTOCOL_VIOLATION = auto()
     LAB_BUG = auto()
     SANDBOX_LOST = auto()
+    NOT_COPIED = auto()
 
 
 @dataclass(frozen=True)
@@ -81,6 +82,12 @@ class Mistake(Ds101Error, TypeError):
         super().__init__(*args)
         self.subject = subject
         self.is_located = is_located
+
+
+class CopyError(Mistake):
+    """ds101 could not make a working copy of the user's code or of an object. That is no bug in a protocol."""
+
+    crash_kind = CrashKind.NOT_COPIED
 
 
 class Unreachable(Ds101Error, ConnectionError):

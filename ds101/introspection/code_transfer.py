@@ -18,6 +18,7 @@ from enum import Enum
 from functools import (
     cached_property,
     partial,
+    partialmethod,
     singledispatchmethod,
 )
 from itertools import chain
@@ -347,7 +348,7 @@ def _reached_from(obj: Any) -> Iterator[Reference]:
         yield from map(Reference, (obj.__defaults__ or (), obj.__kwdefaults__ or ()))
     elif isinstance(obj, LRU_CACHE) and is_pickled_by_value(obj):
         yield Reference(obj.__wrapped__)
-    elif isinstance(obj, partial):
+    elif isinstance(obj, partial | partialmethod):
         yield from map(Reference, (obj.func, obj.args, obj.keywords))
     elif not isinstance(obj, type | FunctionType) and is_pickled_by_value(type(obj)):  # An instance of a user class.
         yield from map(Reference, (type(obj), getattr(obj, "__dict__", {})))

@@ -18,6 +18,7 @@ from enum import Enum
 from functools import (
     cached_property,
     lru_cache,
+    partialmethod,
     reduce,
     singledispatch,
     singledispatchmethod,
@@ -37,7 +38,7 @@ from cloudpickle.cloudpickle import (
     _should_pickle_by_reference,
 )
 
-from ds101.errors import HandlerTimeout
+from ds101.errors import CopyError, HandlerTimeout
 from ds101.introspection.annotations import evaluate_annotations
 from ds101.introspection.bytecode import global_names, names_used_by
 from ds101.introspection.course_packages import is_course_module
@@ -203,7 +204,10 @@ def _set_member_attributes(cls: type[Enum], attributes: dict[str, dict[str, Any]
 
 
 def _reduce_decorated(obj: Any) -> Any:
-    """Return how to reapply a functools decorator, whose caches, locks and weak references cannot be pickled."""
+    """Return how to reapply a functools decorator, whose caches, locks and weak references cannot be pickled.
+
+    A `partialmethod` can be pickled, but then it cannot be loaded, because its `__new__` requires the function.
+    """
     if isinstance(obj, LRU_CACHE) and is_pickled_by_value(obj):
         return _cached, (obj.__wrapped__, obj.cache_parameters())
     if isinstance(obj, FunctionType) and obj.__code__ is _SINGLEDISPATCH_WRAPPER_CODE and is_pickled_by_value(obj):
@@ -212,6 +216,8 @@ def _reduce_decorated(obj: Any) -> Any:
         return _dispatching, (singledispatchmethod, obj.func, dict(obj.dispatcher.registry))
     if isinstance(obj, cached_property):
         return cached_property, (obj.func,), {"attrname": obj.attrname}
+    if isinstance(obj, partialmethod):
+        return object.__new__, (type(obj),), vars(obj)
     return None
 
 
@@ -280,6 +286,21 @@ def find_class(tracking_id: str, definition: bytes) -> type:
 def dumps(value: Any) -> bytes:
     """Pickle a value so that `cloudpickle.loads` can read it."""
     return _dump_with(_ValuePickler, value)
+
+
+def load_code(data: bytes) -> Any:
+    """Load classes and functions in the process that is to run them.
+
+    Raises:
+        CopyError: If they cannot be loaded.
+    """
+    try:
+        return cloudpickle.loads(data)
+    except Exception as error:
+        raise CopyError(
+            f"ds101 could not copy your code into another process ({type(error).__name__}: {error}). "
+            "Write the class or the constant that this error names in a simpler way."
+        ) from error
 
 
 class _NotPlainData(Exception):

@@ -16,7 +16,7 @@ from threading import Thread
 from types import FunctionType, GeneratorType, LambdaType, MemberDescriptorType, MethodType, ModuleType
 from typing import Any, TypeGuard
 
-from ds101.errors import Mistake
+from ds101.errors import CopyError, Mistake
 from ds101.introspection.failed_code import is_node
 from ds101.introspection.iterators import register_reducers
 from ds101.introspection.world_advice import advice_on_use, is_world
@@ -158,11 +158,23 @@ def _is_uncopyable(obj: Any) -> bool:
     return isinstance(obj, _CODE) or is_node(obj) or not _is_known(obj)
 
 
-def copy_error(error: Exception) -> Mistake:
+def load_value(data: bytes) -> Any:
+    """Load a value that a node has stored.
+
+    Raises:
+        CopyError: If an object in it cannot be reconstructed.
+    """
+    try:
+        return pickle.loads(data)
+    except (TypeError, RecursionError) as error:
+        raise copy_error(error) from None
+
+
+def copy_error(error: Exception) -> CopyError:
     """Return the error for an object that `pickle` cannot reconstruct."""
-    return Mistake(
-        f"A node holds an object that can't be copied ({error}). Its class must not define __getattr__ or inherit from "
-        "Counter, defaultdict or OrderedDict. Keep such a collection in an attribute instead."
+    return CopyError(
+        f"A node holds an object that can't be copied ({error}). Its class must not define __getattr__ or __new__, or "
+        "inherit from Counter, defaultdict or OrderedDict. Keep such a collection in an attribute instead."
     )
 
 

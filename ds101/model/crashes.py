@@ -63,6 +63,15 @@ def crash_in(error: BaseException | None) -> Crash | None:
     return error.crash if isinstance(error, NodeError) else None
 
 
+def explain_copy_failure(error: BaseException) -> str:
+    """Return why a check is inconclusive, if an error reports that ds101 could not copy the solution or its state."""
+    crash = crash_in(error)
+    kind, message = (crash.kind, crash.message) if crash else (kind_of(error), _message_of(error))
+    if kind is not CrashKind.NOT_COPIED:
+        return ""
+    return f"{message} Until then, your solution cannot be checked, and its grade would be held for review."
+
+
 def node_error(crash: Crash) -> NodeError:
     """Return the error that reports a crash to the user."""
     return NodeError(f"{crash.node} {describe_crash(crash)}", crash=crash)
@@ -78,6 +87,8 @@ def describe_crash(crash: Crash) -> str:
     """Describe a crash and its location, in words that follow the name of the node."""
     if not crash.exception:
         return crash.message
+    if crash.kind is CrashKind.NOT_COPIED:
+        return f"could not run. {crash.message}"
     return f"crashed with {crash.exception}: {_sentence(crash.message, crash.location)}"
 
 

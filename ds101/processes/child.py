@@ -24,10 +24,8 @@ from dataclasses import dataclass, replace
 from multiprocessing.connection import Connection, wait
 from typing import Any
 
-import cloudpickle
-
 from ds101.introspection.module_names import reset_main
-from ds101.introspection.source_location import user_frames
+from ds101.introspection.pickler import load_code
 from ds101.model.crashes import crash_of
 from ds101.processes.disk import Disk
 from ds101.processes.log_levels import adopt_levels
@@ -81,15 +79,14 @@ def run_child(
         sys.path[:] = path
         os.chdir(directory)
         reset_main()
-        function, arguments = cloudpickle.loads(body)
+        function, arguments = load_code(body)
         function(*arguments, **({} if disk is None else {"disk": disk.fileno()}))
     except SystemExit:
         raise
     except BaseException as error:
         sys.stdout.flush()
         crash = crash_of("", error)  # Only the caller knows the name of this process.
-        # A process can fail before it reaches any user code, and then a line of a library is better than none.
-        crash = replace(crash, message=crash.message[:MAX_ERROR_CHARS], location=user_frames(error)[-1])
+        crash = replace(crash, message=crash.message[:MAX_ERROR_CHARS])
         printer.send(RAISED + pickle.dumps(crash))
         sys.exit(1)
     finally:

@@ -12,7 +12,6 @@ from itertools import count
 from random import Random
 from typing import Any, cast
 
-import cloudpickle
 import msgspec
 
 from ds101.canonical import ByNumber, Codec, set_uses
@@ -20,7 +19,7 @@ from ds101.canonical.set_history import Reordering, SetHistory
 from ds101.canonical.set_order import has_stable_hash
 from ds101.canonical.set_uses import WatchedCode
 from ds101.errors import Ds101Error
-from ds101.introspection.state import sets_within
+from ds101.introspection.state import load_value, sets_within
 from ds101.introspection.substitutes import Input, InputSource
 from ds101.model.mode import current_mode
 from ds101.model.node import attributes_of, handler_for, new_node, start_node
@@ -239,7 +238,7 @@ class _Repeat(NodeContext, InputSource):
                 case OutgoingMessage(to, name, body):
                     observed.setdefault(("send", to), []).append((name, msgspec.json.decode(body)))
                 case Saved(key, data):
-                    observed["save", key] = data and cloudpickle.loads(data)
+                    observed["save", key] = data and load_value(data)
                 case TimerRequest(key, low, high):
                     observed["timer", *key] = low, high
         return codec.encode((attributes_of(node), observed))

@@ -11,7 +11,6 @@ from functools import partial
 from traceback import clear_frames
 from typing import Any, Literal, NamedTuple
 
-import cloudpickle
 import msgspec
 
 from ds101.canonical import CanonicalValue, Codec
@@ -31,7 +30,7 @@ from ds101.explorer.handlers.sampled_numbers import widen_timers
 from ds101.explorer.message_table import MessageTable
 from ds101.introspection.pickler import dumps
 from ds101.introspection.source_location import user_frames
-from ds101.introspection.state import sets_within
+from ds101.introspection.state import load_value, sets_within
 from ds101.model.crashes import with_location
 from ds101.model.messages import TypeRegistry, decode_body
 from ds101.model.node import Node, attributes_of, attributes_to_copy, handler_for, new_node, start_node
@@ -252,7 +251,7 @@ class HandlerRunner:
         """Return the canonical form of a pickled value."""
         tree = self._unpickled.get(data)
         if tree is None:
-            tree = self.codec.encode(cloudpickle.loads(data))
+            tree = self.codec.encode(load_value(data))
             self._unpickled[data] = tree
         return tree
 

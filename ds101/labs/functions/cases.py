@@ -20,7 +20,7 @@ from ds101.host import IN_BROWSER
 from ds101.labs.functions.isolated_call import runner_of
 from ds101.labs.replays.outcome import not_applicable
 from ds101.labs.specification import Effort, Parts, Property
-from ds101.model.crashes import crash_in
+from ds101.model.crashes import crash_in, explain_copy_failure
 from ds101.output.capture import Tail, capturing, forget_warnings
 from ds101.output.console import printable
 from ds101.processes.launcher import catch_up
@@ -100,6 +100,8 @@ def _check_property(prop: Property, parts: Parts, effort: Effort, verbose: bool)
             else:
                 result = try_case(replayed)
     except (Mistake, NodeError) as error:  # The part could not be pickled, or it crashed while it was being loaded.
+        if failure := explain_copy_failure(error):
+            return inconclusive(failure)
         return broken(str(error), evidence=crash_in(error), rule=LOADS)
     except (LaunchError, OSError) as error:  # The check's own sockets, files or processes failed.
         reason = f"The check could not be completed on this machine ({error}). Run it again."

@@ -8,25 +8,26 @@ from collections.abc import Callable
 from enum import Enum, auto
 
 from ds101.errors import CrashKind, Ds101Error, LaunchError, Mistake, NodeError, Timeout, Unreachable
-from ds101.model.crashes import crash_in
+from ds101.model.crashes import crash_in, explain_copy_failure
 from ds101.trials.handler_errors import crash_signature
 
 MAX_ATTEMPTS = 3
 MACHINE_ERRORS = (LaunchError, Timeout, Unreachable, OSError, MemoryError)
+LAB_ERROR = "The check could not be completed because of an error in the lab. Please tell its author."
 DISK_ERRORS = ("No space left", "File too large", "quota exceeded", "disk space")  # A node reports only the text.
 
 
 class HarnessError(Ds101Error):
     """A run could not be completed, for a reason that is not the solution's fault."""
 
-    def __init__(self, cause: str, *, in_lab: bool = False) -> None:
-        remedy = "Free some disk space" if any(text in cause for text in DISK_ERRORS) else "Close other programs"
-        super().__init__(
-            f"The check could not be completed because of an error in the lab. Please tell its author. {cause}"
-            if in_lab
-            else "The check could not be completed on this machine, so this result says nothing about your solution. "
-            f"{remedy} and run the check again. The cause was: {cause}"
-        )
+
+def machine_error(cause: str) -> HarnessError:
+    """Return the error for a run that this machine could not complete."""
+    remedy = "Free some disk space" if any(text in cause for text in DISK_ERRORS) else "Close other programs"
+    return HarnessError(
+        "The check could not be completed on this machine, so this result says nothing about your solution. "
+        f"{remedy} and run the check again. The cause was: {cause}"
+    )
 
 
 class Culprit(Enum):
@@ -57,11 +58,13 @@ def run_reliably[Result](
     Raises:
         Mistake: The solution could not be started.
         NodeError: The solution crashed during setup or teardown.
-        HarnessError: Every attempt failed, and the solution was not to blame.
+        HarnessError: The run could not be completed, and the solution was not to blame.
     """
     seen: set[tuple[object, ...]] = set()
 
     def blames_solution(error: BaseException, culprit: Culprit) -> bool:
+        if failure := explain_copy_failure(error):  # Another attempt would fail in the same way.
+            raise HarnessError(failure)
         recurs = crash_signature(error) in seen
         seen.add(crash_signature(error))
         return culprit is Culprit.SOLUTION or (culprit is Culprit.UNKNOWN and recurs)
@@ -85,8 +88,8 @@ def run_reliably[Result](
             causes.append(error)
     crash = crash_in(causes[-1])
     if crash is not None and crash.kind is CrashKind.LAB_BUG:
-        raise HarnessError(f"{crash.message}.", in_lab=True)
-    raise HarnessError(str(causes[-1]) or repr(causes[-1]))
+        raise HarnessError(f"{LAB_ERROR} {crash.message}.")
+    raise machine_error(str(causes[-1]) or repr(causes[-1]))
 
 
 def _culprit(error: BaseException, real: bool, default: Culprit) -> Culprit:

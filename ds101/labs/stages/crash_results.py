@@ -6,7 +6,7 @@ from ds101.checks.result import CheckResult, Requirement, broken, inconclusive, 
 from ds101.errors import CrashKind, MessageStorm, Mistake, TooMuchSentError
 from ds101.labs.functions.formatting import with_crash
 from ds101.labs.stages.limits.event_limits import MessageLimitError, RunTooLongError
-from ds101.model.crashes import crash_in, crash_of, node_error
+from ds101.model.crashes import crash_in, crash_of, explain_copy_failure, node_error
 
 FIX_CRASH_FIRST = "Fix this error first. The property cannot be checked while a node crashes."
 VIOLATION_HINT = "Compare this message with the lab's API table. Why did your node send it?"
@@ -67,6 +67,8 @@ RULES = {
 
 def explain_crash(error: BaseException) -> CheckResult:
     """Return the result for a run in which a node crashed. If it raised `NotYet`, the result says what to write."""
+    if failure := explain_copy_failure(error):
+        return inconclusive(failure)
     if isinstance(error, RunTooLongError):
         return inconclusive(str(error), evidence=RUN_TOO_LONG)
     if isinstance(error, MessageLimitError):

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from ds101.checks.result import CheckResult, inconclusive
 from ds101.labs.replays.line import ReplayLine, Runtime
 from ds101.labs.specification import Effort, Parts, Property
-from ds101.labs.stages.attribution import MACHINE_ERRORS, HarnessError
+from ds101.labs.stages.attribution import MACHINE_ERRORS, machine_error
 from ds101.labs.stages.base import Outcome, TrialStage
 from ds101.labs.stages.explanations.explain_failure import TrialFailure, with_violation
 from ds101.labs.stages.jitter import JitterProbe
@@ -76,7 +76,7 @@ class ProcessStage(TrialStage):
                 with JitterProbe(self.slack) as probe:
                     run = run_trial(self, lambda: nodes, trial)
             except MACHINE_ERRORS as error:  # The probe's own processes failed.
-                raise HarnessError(str(error)) from error
+                raise machine_error(str(error)) from error
             result = check_run(one, run)
             lag = _fault_lag(trial, run)
             if result.verdict is not Verdict.BROKEN or run.error or (probe.within_slack and lag <= MAX_FAULT_LAG):

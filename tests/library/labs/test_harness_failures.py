@@ -6,6 +6,7 @@ import signal
 import threading
 from copy import copy
 from dataclasses import replace
+from functools import partialmethod
 
 import pytest
 from short_checks import final_result, limit_trials
@@ -106,6 +107,52 @@ def test_pickling_a_class_leaves_it_unchanged_for_other_threads():
     assert "__slotnames__" in before
     assert b"__slotnames__" not in dump(Job)
     assert vars(Job) == before
+
+
+@pytest.mark.cluster
+def test_a_partial_method_runs_on_real_processes():
+    class PartialTicker(Ticker):
+        def say(self, text, _):
+            self.log(text)
+
+        tick = partialmethod(say, "tock")
+
+    def has_ticked(run):
+        return holds() if any(event.detail == "tock" for event in run.trace) else broken("It did not tick.")
+
+    assert result_of(PartialTicker, SIMULATED, REAL, check=has_ticked, live=True).verdict is Verdict.HOLDS
+
+
+def unloadable_constant():
+    class SettingError(Exception):
+        def __init__(self, name, value):  # Pickle passes only the message.
+            super().__init__(f"{name} is {value}")
+
+    return SettingError("period", 0)
+
+
+@pytest.mark.cluster
+def test_a_node_that_cannot_be_copied_into_its_process_is_inconclusive():
+    class Unloadable(Ticker):
+        UNUSED = unloadable_constant()
+
+    result = result_of(Unloadable, SIMULATED, REAL)
+    assert (result.verdict, result.unseen) == (Verdict.INCONCLUSIVE, False)
+    assert result.headline.startswith("ds101 could not copy your code into another process (TypeError: ")
+    assert "SettingError" in result.headline
+    assert "node_process.py" not in result.text()
+
+
+@pytest.mark.subprocess
+def test_a_function_that_cannot_be_copied_into_its_process_is_inconclusive():
+    unused = unloadable_constant()
+
+    def encode(payload, _=unused):
+        return len(payload).to_bytes(4) + payload
+
+    report = judge("lab01", encode)
+    assert {result.verdict for result in report.findings.values()} == {Verdict.INCONCLUSIVE}
+    assert "could not copy your code" in " ".join(report.text().split())
 
 
 @pytest.mark.cluster

@@ -71,7 +71,7 @@ def test_a_clock_may_use_any_representation(clock: type) -> None:
 
 
 @pytest.mark.parametrize("world", ["orders", "simulation"])
-def test_a_clock_that_cannot_be_copied_is_reported(world: str) -> None:
+def test_a_clock_that_cannot_be_copied_makes_the_check_inconclusive(world: str) -> None:
     class LamportClock(Counter[str]):
         def __init__(self) -> None:
             super().__init__(time=0)
@@ -88,7 +88,9 @@ def test_a_clock_that_cannot_be_copied_is_reported(world: str) -> None:
 
     report = judge("lab05", LamportClock, worlds=frozenset({world}))
     assert "holds an object that can't be copied" in report.text()
-    assert "Its class must not define __getattr__" in report.text()
+    assert "Its class must not define __getattr__" in " ".join(report.text().split())
+    assert not report.broken
+    assert not report.passing
 
 
 def test_a_clock_with_shared_mutable_state_is_reported() -> None:
