@@ -269,21 +269,13 @@ from ds101.labs.lab02 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks supply their own clients, which retry, cancel and send late duplicates, and they crash your server
-# at many different points. They use model checking, simulation with injected faults, and real processes. Grading runs
-# as many trials, with another seed.
-#
-# - Execute each operation at most once. Sequence numbers are positive and increase, but the first one that you see from
-#   a client need not be 1, and you may never see some of them.
-# - Answer every `Request` and `Cancel` promptly (within 0.2 seconds), including duplicates, unless you have already
-#   *received* a higher number from that client. The answer carries the number of the message that it answers.
-# - You may ignore a message with a lower number, or resend the client's latest answer. Every answer must be true of the
-#   operation that its own number names.
+# - Execute each operation at most once. Sequence numbers are positive and increase, but you may never see some of them.
+# - Answer every `Read`, `Request` and `Cancel` at once, including duplicates. You may ignore a message if you have
+#   already received a higher number from its client.
 # - Make every answer final, so that a duplicate gets the same answer. After a `Reply`, the charge survives any crash.
 #   After `Cancelled`, the operation is never executed.
-# - Answer `Read` for any card. A card that you have never seen has 0 charges.
-# - Keep the state bounded. With the same clients and cards, it may be at most 10% larger after 1,000 operations than
-#   after 50.
+# - Keep the state bounded. With the same clients and cards, it must not keep growing with operations or restarts. The
+#   checks run up to 1,000 operations.
 # </details>
 
 
@@ -415,19 +407,12 @@ check("lab02", Server, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks use deadlines from 0.6 to 8 seconds. An outcome sent by a timer that was set for exactly
-# `charge.within` seconds counts as on time.
+# The graded checks use deadlines from 0.6 to 8 seconds.
 #
-# - Keep retrying the `Request` during the first half of that time, and retry at least once more in the second half. The
-#   intervals are up to you. If there are no faults during the second half, the outcome must be `Done`.
-# - After that, send `Cancel`, once or repeatedly. Leave enough time for the answer to arrive if there are no faults,
-#   which means at least 0.01 seconds. A client that never reports `Failed` earns no points for the property
-#   *failure implies no effect*. It saves messages to stop retrying the `Request` at this point, but that is not graded.
+# - Retry the `Request` every `RETRY` seconds for about three quarters of that time. After that, send `Cancel` instead.
 # - Report `Done` or `Failed` when, and only when, you have received the corresponding answer for the current operation.
 #   Answers to earlier operations may still arrive.
-# - If the deadline comes without an answer, report `Unknown`. You may do so a little early, provided that you have
-#   followed the rules above.
-# - Give every `Request` a positive sequence number, as Task 1 promises the server, even if your own server accepts 0.
+# - If the deadline comes without an answer, report `Unknown`.
 # </details>
 
 
@@ -626,24 +611,13 @@ operate("lab02", Server, Client)
 #
 # <details><summary>Exact rules</summary>
 #
-# The rules for the server:
+# The rules of Tasks 1 and 2 still apply, with these changes:
 #
-# - Its storage does not change as it executes more operations.
 # - Each incarnation takes a positive number that is higher than all earlier ones.
-# - The server answers a `Request` or `Cancel` with `Refused` unless it carries the current incarnation number. This
-#   includes messages that carry 0 or a number that the server has never used. If the current incarnation has already
-#   answered that operation, it may also repeat that answer. It may add a copy of an earlier `Refused` to any answer.
-# - Otherwise it behaves as in Task 1, and its state must again be bounded.
-#
-# The rules for the client:
-#
-# - Each `Request` and `Cancel` carries an incarnation number. The client starts with 0 and learns the current number
-#   from a refusal, so a handshake with messages of your own is not allowed.
-# - The rules of Task 2 still apply, except that an operation may end as `Unknown`, at once or at its deadline, if the
-#   server has restarted since the client last heard from it. This applies if the server restarts during the operation,
-#   or if the client knew only of earlier incarnations when the operation began.
-# - Once the new incarnation has answered or refused an operation in progress, later operations must succeed again, even
-#   if a delayed message from an earlier incarnation arrives in the meantime.
+# - The server answers a `Request` or `Cancel` with `Refused` unless it carries the current incarnation number.
+# - The client starts with incarnation 0, and learns the current number only from refusals.
+# - An operation that was addressed to an earlier incarnation may end as `Unknown` at once. After the new incarnation
+#   has refused it, later operations must succeed again, even if an old refusal arrives late.
 # </details>
 
 

@@ -79,17 +79,6 @@ TARGETED = [
         {DONE: DONE.replace("charges", "charges + 1")},
         VOLATILE_MATCHING,
     ),
-    mutant(
-        "late first retry: it comes in the second half of the time allowed",
-        {
-            "after=charge.within)\n        self.ask()": (
-                "after=charge.within)\n"
-                "        self.ask()\n"
-                "        self.set_timer(RetryDue(self.number), after=0.6 * charge.within)"
-            )
-        },
-        TIMELY,
-    ),
     mutant("no Cancel: the client retries until the deadline", {"self.gives_up = True": "pass"}, FAILURE),
     # The server without storage
     again("constant incarnation number", VOLATILE_AT_MOST_ONCE),

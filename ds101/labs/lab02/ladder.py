@@ -2,10 +2,12 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import partial
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from ds101.event import Event
+from ds101.labs.lab02.analysis.server_model import ANSWER_TIME
 from ds101.labs.lab02.given import (
     SERVER,
     Cancel,
@@ -307,13 +309,15 @@ def reports_done(example: Example) -> None:
     arrives, send `Done` to the passenger.
     """
     call = example.start(READER, Charge("ada", WITHIN))
-    example.world.wait(EARLY)
+    example.world.wait(EARLY + ANSWER_TIME)
     for request in example.sent(Request, sender=READER):
         problem = f"{READER} sent {request.message}, but"
-        example.require(request.message.number > 0, f"{problem} its number should have been positive.", about=request)
+        lowest = 0 if example.sent(Reply) else 1  # The student's own server may accept 0.
         example.require(
-            request.message.client == READER, f"{problem} its client should have been `self.id`.", about=request
+            request.message.number >= lowest, f"{problem} its number should have been positive.", about=request
         )
+        is_own_name = READER in request.message.client
+        example.require(is_own_name, f"{problem} its client should have been `self.id`.", about=request)
     _expect_outcome(example, call, Done("ada", 1))
     _charge(example, Done("ada", 2))
 
@@ -505,7 +509,7 @@ def takes_new_incarnation(example: Example) -> None:
     _expect_unchanged_storage(example, Cancel)
 
 
-@VOLATILE_LADDER.step
+@partial(VOLATILE_LADDER.step, assumes="even the first `Cancel` names the same incarnation as the `Request`")
 def learns_incarnation(example: Example) -> None:
     """Let your `Client` learn the incarnation number.
 

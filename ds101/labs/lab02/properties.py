@@ -12,12 +12,14 @@ from ds101.labs.lab02.stages import (
     CLIENT_PROCESSES,
     CLIENT_ROUNDS,
     CLIENT_SIMULATIONS,
+    SERVER_CRASHES,
     SERVER_GROWTH,
     SERVER_MODEL_CHECK,
     SERVER_PROCESS,
     SERVER_RETRIES,
     SERVER_SIMULATION,
     VOLATILE_ALONE,
+    VOLATILE_CRASHES,
     VOLATILE_GROWTH,
     VOLATILE_MODEL_CHECK,
     VOLATILE_PROCESSES,
@@ -59,9 +61,9 @@ def deduplication(run: Run) -> CheckResult:
     liveness=True,
 )
 def responsiveness(run: Run) -> CheckResult:
-    """A running server answers every Read, Request and Cancel within 0.2 seconds, including duplicates, unless it has
-    received a higher number from that client. The answer carries the message's number, and it is Cancelled only if the
-    client has given up. Any further answer is true of the operation that its own number names.
+    """A running server promptly answers every Read, Request and Cancel, including duplicates, unless it has received a
+    higher number from that client. The answer carries the message's number, and it is Cancelled only if the client has
+    given up. Any further answer is true of the operation that its own number names.
     """
     return verdict(run, RuleGroup.RESPONSIVENESS)
 
@@ -100,12 +102,12 @@ def final_cancellation(run: Run) -> CheckResult:
     title="memory stays small",
     display_name="bounded state",
     hint="Which of the stored replies will no client ever ask for again?",
-    stages=SERVER_GROWTH,
+    stages=(*SERVER_GROWTH, SERVER_CRASHES),
     trace_filter=measurements,
     show_run=False,
 )
 def bounded_state(run: Run) -> CheckResult:
-    """The server's encoded state after 1,000 operations is at most 1.1 times as large as it was after 50."""
+    """With the same clients and cards, the server's state does not keep growing with operations or restarts."""
     return state_growth(run)
 
 
@@ -124,7 +126,7 @@ client_property = partial(property_of, "lab02", needs=("Server", "Client"), trac
     liveness=True,
 )
 def timely_completion(run: Run) -> CheckResult:
-    """Every call has exactly one outcome by its deadline, and the client retries in both halves of the time allowed.
+    """Every call has exactly one outcome by its deadline, and the client keeps retrying for most of that time.
     The outcome is Done if the Reply has arrived, or if there were no faults during the second half.
     """
     return verdict(run, RuleGroup.TIMELY_OUTCOME)
@@ -287,13 +289,13 @@ def volatile_failure_implies_no_effect(run: Run) -> CheckResult:
     title="memory stays small, without storage",
     display_name="bounded state (volatile server)",
     hint="Which of the saved replies will no client ever ask for again? Which value must survive a crash?",
-    stages=VOLATILE_GROWTH,
+    stages=(*VOLATILE_GROWTH, VOLATILE_CRASHES),
     trace_filter=measurements,
     show_run=False,
 )
 def volatile_bounded_state(run: Run) -> CheckResult:
-    """The volatile server stores only its incarnation number, so operations do not change its storage. Its encoded
-    state after 1,000 operations is at most 1.1 times as large as it was after 50.
+    """The volatile server stores only its incarnation number, so operations do not change its storage. Its state
+    does not keep growing with operations or restarts.
     """
     snapshots = [operation.reply.checksums for operation in run.history if isinstance(operation.reply, Stored)]
     for later in snapshots[1:]:

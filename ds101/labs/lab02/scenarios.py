@@ -42,6 +42,13 @@ ROUND = MIN_DEADLINE + RETRY / 2  # seconds
 RESTART_CHANCE = 0.5  # The server restarts during a round.
 STALE_CHANCE = 0.3  # The link also redelivers old messages, throughout the trial.
 
+# The trials of `repeated_crashes`:
+CRASH_TRIALS = 4  # Each has 40 crashes.
+FIRST_CRASH = 40.0  # seconds. The first measurement is over by then, even if every call times out.
+LAST_NUMBER = 500  # Each of the two clients has this many operations.
+OPERATIONS_PER_MEASUREMENT = 25  # Each client makes this many without faults before each measurement.
+RETRY_CHANCE = 0.5  # The client retries after the crash. Otherwise, it moves on to its next operation.
+
 
 def _restarts(random: Random, _: Sequence[str], window: faults.Window) -> Iterator[FaultEvent]:
     """Restart the server often enough for its incarnation number to gain a digit."""
@@ -330,12 +337,6 @@ def late_messages(random: Random) -> LabSystem:
     return replace(system, operations=(), faults=(), crashable=(), fixed_workload={"ada": calls}, fixed_faults=events)
 
 
-def numbered_rounds(random: Random) -> LabSystem:
-    """The rounds of `late_messages`, in which the reader's sequence numbers must suit every correct server."""
-    system = late_messages(random)
-    return replace(system, settings={**system.settings, "positive_numbers": True})
-
-
 def deadline_limits(random: Random, _: int) -> Iterator[Trial]:
     """Yield charges with deadlines across the whole range, which lose messages for some, most or all of that time."""
     deadlines = MIN_DEADLINE, log_uniform(random, MIN_DEADLINE, MAX_DEADLINE), MAX_DEADLINE
@@ -379,8 +380,39 @@ def thousand_operations(random: Random, _: int, lost: int = 0) -> Iterator[Trial
             calls.append(Call(SERVER, Inspect(), TIMEOUT))
         if index in (50, 1000):
             calls.append(Call(SERVER, Measure(), TIMEOUT))
-    settings = {"READERS": 2, "lost": len(unseen)} if unseen else {"READERS": 2}
+    settings = {"READERS": 2, "lost": len(unseen), "calls": len(calls)}
     yield Trial(None, random.randrange(2**31), workload={"c1": calls}, settings=settings)
+
+
+def repeated_crashes(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials of `thousand_operations` in which the server crashes at most operations in the middle.
+
+    The last 50 operations have no faults, so that a server can clean up and refill its tables.
+    """
+    for _ in range(CRASH_TRIALS * size):
+        (trial,) = thousand_operations(random, size, lost=430)
+        calls: list[Call] = []
+        crashes: list[list[FaultEvent]] = []
+        seen: set[tuple[str, int]] = set()
+        for call in trial.clients["c1"]:
+            request = call.request
+            if isinstance(request, Inspect) and crashes:
+                continue  # A restart changes even a volatile server's storage.
+            calls.append(call)
+            if not isinstance(request, Request | Cancel) or request.number <= OPERATIONS_PER_MEASUREMENT:
+                continue
+            if (request.client, request.number) in seen:
+                continue
+            seen.add((request.client, request.number))
+            at = FIRST_CRASH + len(crashes)  # Each crash has one second.
+            calls[-1] = TimedCall(call.node, request, TIMEOUT, at=at)
+            if request.number <= LAST_NUMBER - OPERATIONS_PER_MEASUREMENT:
+                effects = random.choice((1, 1, 2, 3))  # The writes and sends that complete before the crash.
+                crashes.append([*begin_and_end(at, at + 0.25, "crash during", SERVER, "Request or Cancel", effects)])
+                if random.random() < RETRY_CHANCE:
+                    calls.append(TimedCall(call.node, request, TIMEOUT, at=at + 0.5))
+        settings = {**dict(trial.settings), "calls": len(calls)}
+        yield with_faults(replace(trial, workload={"c1": calls}, settings=settings), crashes)
 
 
 def smaller_numbers(trial: Trial) -> Iterator[Trial]:

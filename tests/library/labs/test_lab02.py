@@ -123,6 +123,20 @@ def test_on_real_processes_a_request_may_be_executed_although_its_delivery_was_n
     assert _analyze(run.trace(), False, True).violations
 
 
+@pytest.mark.parametrize(("answered_at", "is_late"), [(5.1, False), (5.3, True)])
+def test_a_pause_postpones_an_answer_but_does_not_excuse_it(answered_at: float, is_late: bool) -> None:
+    run = TraceBuilder(delay=0.001)
+    run.message("n2", "n1", FIRST, 1.0)
+    run.event("pause", "n1", 1.1)
+    run.event("resume", "n1", 5.0)
+    run.message("n1", "n2", Reply(1, "A", 1), answered_at)
+    assert (RuleGroup.RESPONSIVENESS in _analyze(run.trace(), False, True).violations) == is_late
+
+
+def test_an_operation_with_the_number_zero_may_be_executed_just_before_a_crash() -> None:
+    assert not server_violations((Request("n2", 0, "A"),), RESTART, (Read("A"), Charges("A", 1)))
+
+
 def client_violations(*steps: tuple[float, Message], volatile: bool = False) -> set[RuleGroup]:
     """Analyze a call with a deadline of one second. The network loses each message that is not answered at once."""
     run = TraceBuilder(delay=0.001)
@@ -154,7 +168,7 @@ CANCEL = (0.9, Cancel("n2", 1))
         ([*RETRIES, CANCEL, (1.05, Unknown())], RuleGroup.TIMELY_OUTCOME),
         ([*RETRIES, CANCEL, (0.95, Unknown()), (0.96, Unknown())], RuleGroup.TIMELY_OUTCOME),
         ([*RETRIES[:2], CANCEL, (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
-        ([*RETRIES[::2], CANCEL, (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
+        ([*RETRIES[::2], CANCEL, (1.0, Unknown())], None),
         ([*RETRIES, CANCEL, (0.91, Reply(1, "A", 1)), (1.0, Unknown())], RuleGroup.TIMELY_OUTCOME),
         ([*RETRIES, (1.0, Unknown())], RuleGroup.JUSTIFIED_FAILURE),
         ([*RETRIES, CANCEL, (0.92, Failed())], RuleGroup.JUSTIFIED_FAILURE),
@@ -235,6 +249,10 @@ def test_state_may_grow_by_ten_percent_and_an_unresponsive_server_is_inconclusiv
     assert state_growth(_measured_twice(1000, 1100, 1000)).verdict is HOLDS
     assert state_growth(_measured_twice(1000, 1101, 1000)).verdict is BROKEN
     assert state_growth(_measured_twice(1000, 1000, 10)).verdict is INCONCLUSIVE
+
+
+def test_growth_is_inconclusive_once_shrinking_has_removed_a_call() -> None:
+    assert state_growth(replace(_measured_twice(1000, 2000, 1000), settings={"calls": 1003})).verdict is INCONCLUSIVE
 
 
 def test_a_small_state_is_inconclusive_if_the_server_counts_nothing() -> None:

@@ -181,7 +181,7 @@ def claim(quote, situation, properties, is_reached, *arguments):
     return Claim(quote, situation, properties, partial(is_reached, *arguments), bug=BUGS.get(situation))
 
 
-BOUND = "at most 10% larger after 1,000 operations than after 50"
+BOUND = "The checks run up to 1,000 operations"
 CLAIMS = [
     *(
         claim(
@@ -199,6 +199,12 @@ CLAIMS = [
         "50 clients",
         ANSWERS,
         lambda run: len({event.body["client"] for event in run.analysis(arrivals)}) >= 50,
+    ),
+    claim(
+        "it must not keep growing with operations or restarts",
+        "20 restarts between two measurements",
+        [STATE, mutants.VOLATILE_STATE],
+        lambda run: sum(event.kind == "restart" for event in run.trace) >= 20,
     ),
     *(claim("you may never see some of them", f"a {kind} after a large gap", ANSWERS, has_gap, kind) for kind in KINDS),
     *(

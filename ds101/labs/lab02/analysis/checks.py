@@ -8,11 +8,12 @@ from ds101.explorer import View
 from ds101.history import Operation
 from ds101.labs.lab02.analysis import requirements
 from ds101.labs.lab02.analysis.client_model import ClientModel
-from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup, format_message
+from ds101.labs.lab02.analysis.requirements import Findings, RuleGroup
 from ds101.labs.lab02.analysis.server_model import ServerModel
 from ds101.labs.lab02.given import Cancelled, Charge, Charges, Done, Failed, Reply, Request
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.labs.stages.analysis.state_size import Measured, growth_sentence
+from ds101.text import counted
 from ds101.trace import Trace
 from ds101.trials import Run
 
@@ -26,8 +27,8 @@ NOT_EXERCISED = {
 }
 
 BOUNDED_STATE = Requirement(
-    "The server's state does not grow with the number of operations.",
-    "Which of the saved answers will no client ever ask for again?",
+    "The server's state does not grow with the number of operations or restarts.",
+    "Which of the saved answers will no client ever ask for again? Does a crash or a restart leave anything behind?",
 )
 
 
@@ -44,21 +45,7 @@ def _analyze(trace: Trace, is_volatile: bool, is_exact: bool) -> Findings:
 
 
 def _findings_of(run: Run, is_volatile: bool) -> Findings:
-    findings = _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
-    if run.settings.get("positive_numbers"):
-        _check_numbers(findings)
-    return findings
-
-
-def _check_numbers(findings: Findings) -> None:
-    for event in findings.trace:
-        if (event.kind, event.type) == ("send", "Request") and event.body["number"] < 1:
-            findings.report(
-                RuleGroup.AT_MOST_ONCE,
-                requirements.POSITIVE_NUMBER,
-                f"{event.src} sent {format_message(event)}, but its sequence number should have been positive.",
-                about=[event],
-            )
+    return _analyze(run.trace, is_volatile, is_exact=run.is_simulated or not run.trace.timed)
 
 
 def verdict(run: Run, *rules: RuleGroup, requires: RuleGroup | None = None, volatile: bool = False) -> CheckResult:
@@ -76,18 +63,24 @@ def state_growth(run: Run) -> CheckResult:
     measured = [reply for reply in replies if isinstance(reply, Measured)]
     if len(measured) < 2:
         return inconclusive("The server could not be measured twice.")
+    # Shrinking must not remove calls, because even a correct server grows while it meets new clients and cards.
+    if len(replies) < run.settings.get("calls", 0):
+        return inconclusive("The run has too few operations to compare the two sizes.")
     lost = run.settings.get("lost", 0)
+    restarts = sum(event.kind == "restart" for event in run.trace)
     early, late = measured[:2]
     if late.size > MAX_GROWTH * early.size:
-        gaps = f"\n{lost} of the operations never reached the server, so the sequence numbers had gaps." if lost else ""
+        gaps = f"{lost} of the operations never reached the server, so the sequence numbers had gaps.\n" if lost else ""
+        crashes = f"The server restarted {counted(restarts, 'time')} in between.\n" if restarts else ""
         return broken(
             f"With the same two clients and five cards, the server's state grew from {early.size:,} bytes after 50 "
-            f"operations to {late.size:,} bytes after 1,000. {growth_sentence(early, late)}{gaps}",
+            f"operations to {late.size:,} bytes after 1,000.\n{crashes}{gaps}{growth_sentence(early, late)}",
             rule=BOUNDED_STATE,
         )
     if sum(isinstance(reply, Reply | Cancelled) for reply in replies) + lost <= 900:
         return inconclusive("The server left many of the 1,000 operations unanswered.")
-    is_counting = any(isinstance(reply, Reply) and reply.charges > 50 for reply in replies)
+    min_total = 1 if restarts else 50  # A volatile server counts from zero after each restart.
+    is_counting = any(isinstance(reply, Reply) and reply.charges > min_total for reply in replies)
     return holds() if is_counting else inconclusive("The server did not count the charges.")
 
 

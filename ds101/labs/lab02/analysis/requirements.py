@@ -14,7 +14,7 @@ from ds101.trials.faults.fault_timeline import FaultTimeline, Span
 
 # The server's answers
 ANSWERED = Requirement(
-    "A running server answers each Read, and each client's latest Request or Cancel, within 0.2 seconds.",
+    "A running server answers each Read, and each client's latest Request or Cancel, promptly.",
     "If an answer is lost and the client retries, what must the server send? If the server took this message for an "
     "old one, which number did it compare it with, and was that the same client's?",
 )
@@ -96,18 +96,13 @@ NEW_NUMBER = Requirement(
     "A sequence number belongs to one Charge, and each Request with that number names that Charge's card.",
     "When does the client take a new number? Can a timer of an earlier operation still cause a Request?",
 )
-POSITIVE_NUMBER = Requirement(
-    "Each Request has a positive sequence number.",
-    "Which number does the first operation get? Your own server may accept it, but what would a server do whose table "
-    "begins with 0 for every client?",
-)
 ONE_ATTEMPT = Requirement(
     "A client never sends two different requests that could both be executed for one Charge.",
     "Which fields let the server recognize a retry? May the client change any of them while an earlier Request could "
     "still take effect?",
 )
 RETRIES = Requirement(
-    "A client without an answer retries its Request in both halves of the time allowed.",
+    "A client without an answer keeps retrying its Request for more than half of the time allowed.",
     "What sets the timer for each retry, and do your times depend on `charge.within`? Could a timer of an earlier "
     "operation, or an old message, have ended the retries early?",
 )
