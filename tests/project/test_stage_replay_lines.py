@@ -23,6 +23,7 @@ STAGE_COUNTS = {
 }  # fmt: skip
 # These runs show only behavior that no longer breaks a rule. The comments say which.
 NOW_HARMLESS = (
+    "lab02 Client and Server, late messages",  # the sequence number 0, which the student's own server accepts
     "1.1.3 lab03 AdaptiveDetector, long silences",  # a timeout that has grown by one period per false suspicion
     "1.2.0 lab03 AdaptiveDetector, long silences",
     "0.18.0 lab04 Balancer, simulation",  # a timeout that is less than 1.5 periods late
