@@ -173,19 +173,14 @@ check("lab01", encode, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# Your decoder must meet these requirements:
+# - Return every message once and in order, from the call to `feed` that supplies the frame's last byte, no matter how the
+#   stream is split.
+# - Reject a length above `LIMIT` as soon as the header is complete, and reject a payload that is not valid UTF-8.
+# - In `finish`, report a stream that ended in the middle of a header or a payload.
+# - Run in linear time, both for a large frame in many small pieces and for many small frames in one piece.
 #
-# - It returns every message once and in order, from the call to `feed` that supplies the frame's last byte, no matter
-#   how the stream is split.
-# - It rejects a length above `LIMIT` as soon as the header is complete, without waiting for the payload. It also
-#   rejects a payload that is not valid UTF-8.
-# - `finish` reports a stream that ended in the middle of a header or a payload.
-# - It runs in linear time, both for a large frame in many small pieces and for many small frames in one piece. Avoid
-#   copying the whole buffer for each piece or each message.
-#
-# A piece is never empty, and a program may use several decoders at once. If one piece contains valid frames followed by
-# an invalid one, `feed` may either raise the error at once, or return the valid messages and raise the error on its
-# next call. A decoder is not used again after it has raised an error.
+# A piece is never empty, and a program may use several decoders at once. A decoder is not used again after it has raised
+# an error.
 # </details>
 
 
@@ -302,21 +297,14 @@ check("lab01", Decoder, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# Raise `TimeoutError` when the time is up, and not before. The message may be as long as `LIMIT`, and the peer may be
-# slow to read it. Leave the connection open, because the caller may use it for another exchange. You do not have to
-# restore the socket's previous timeout, and you should not assume that it has any particular value when `exchange` is
-# called.
+# - Raise `TimeoutError` when the time is up, and not before. The checks use timeouts of up to a few seconds for this.
+# - The message may be as long as `LIMIT`, and the peer may be slow to read it.
+# - If the peer closes the connection before the reply is complete, raise `Truncated`. If it resets the connection, you
+#   may let the socket's `OSError` propagate instead.
+# - Leave the connection open for another exchange. Set the socket's timeout yourself, because it may have any value when
+#   `exchange` is called.
 #
-# If the peer closes the connection before the reply is complete, raise `Truncated`. If it resets the connection, you
-# may either raise `Truncated` or let the socket's `OSError` propagate. The checks do not send invalid replies, and they
-# do not use a connection again after an error.
-#
-# The checks test deadlines only with timeouts of up to a few seconds.
-#
-# If your `encode` or `Decoder` still has a bug, the checks of this task and the next one substitute the reference
-# version and say so in their report, so that one bug does not cost you points twice. You must attempt both first: a
-# part that produces nothing, such as a `Decoder` that never returns a message, is not replaced. A solution that imports
-# or copies the reference version earns no points.
+# A solution that imports or copies the checks' own encoder or decoder earns no points.
 # </details>
 
 
@@ -385,17 +373,15 @@ check("lab01", exchange, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# - Never return, even if no client connects for a long time. The listener has no timeout, so `accept` blocks until a
-#   client connects.
+# - Never return, even if no client connects for a long time.
 # - Send every message back to the client that sent it, in order, until that client closes the connection.
 # - If a client crashes, announces a length above `LIMIT`, or sends invalid UTF-8, close its connection and continue
 #   with the next client.
 # - Do the same if a client keeps you waiting for `timeout` seconds, either by sending nothing or by not reading its
 #   echoes.
 #
-# Unlike in Task 3, `timeout` here limits each wait. A client that keeps sending may stay connected for as long as it
-# likes, even in the middle of a frame. For an echo, the timeout may apply either to one whole `sendall` call or to each
-# `send`. When you drop a client or its stream ends, you do not have to deliver the echoes that are still pending.
+# Unlike in Task 3, `timeout` here limits each call to `recv` or `sendall`. A client that keeps sending may stay connected
+# for as long as it likes, even in the middle of a frame.
 # </details>
 
 

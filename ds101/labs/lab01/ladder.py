@@ -230,13 +230,13 @@ def _replacements_for(part: Any) -> Iterator[tuple[str, Any]]:
             yield name, reference
 
 
-def _step_of(ladder: Ladder) -> Callable[[Callable[[Example, Replacements], None]], None]:
+def _step_of(ladder: Ladder, *, assumes: str = "") -> Callable[[Callable[[Example, Replacements], None]], None]:
     """Return a decorator for a step that is repeated with replacements if an earlier part may have made it fail."""
 
     def add(play: Callable[[Example, Replacements], None]) -> None:
         is_first = not ladder.steps
 
-        @ladder.step
+        @partial(ladder.step, assumes=assumes)
         @wraps(play)
         def play_with_working_parts(example: Example) -> None:
             part = example.parts[ladder.part]
@@ -364,6 +364,8 @@ def keeps_deadline(example: Example, instead: Replacements) -> None:
 
 SERVE_LADDER = Ladder("serve")
 SWEEP_INTERVAL = 1.0  # A server may look for idle clients only periodically, such as once in this many seconds.
+# The graded checks wait longer, which would make every check of a half-written server slow.
+REACTS_QUICKLY = "your server reacts within half a second"
 
 
 @dataclass
@@ -466,7 +468,7 @@ def echoes(example: Example, instead: Replacements) -> None:
         server.expect_service()
 
 
-@_step_of(SERVE_LADDER)
+@_step_of(SERVE_LADDER, assumes=REACTS_QUICKLY)
 def keeps_echoing(example: Example, instead: Replacements) -> None:
     """Echo all of a client's messages.
 
@@ -481,7 +483,7 @@ def keeps_echoing(example: Example, instead: Replacements) -> None:
         server.expect_echo(client, data)
 
 
-@_step_of(SERVE_LADDER)
+@_step_of(SERVE_LADDER, assumes=REACTS_QUICKLY)
 def serves_next_client(example: Example, instead: Replacements) -> None:
     """Serve the next client.
 
@@ -493,7 +495,7 @@ def serves_next_client(example: Example, instead: Replacements) -> None:
         server.expect_service()
 
 
-@_step_of(SERVE_LADDER)
+@_step_of(SERVE_LADDER, assumes=REACTS_QUICKLY)
 def drops_bad_client(example: Example, instead: Replacements) -> None:
     """Drop a client that sends an invalid frame.
 
@@ -508,7 +510,7 @@ def drops_bad_client(example: Example, instead: Replacements) -> None:
         server.expect_service()
 
 
-@_step_of(SERVE_LADDER)
+@_step_of(SERVE_LADDER, assumes=REACTS_QUICKLY)
 def survives_crash(example: Example, instead: Replacements) -> None:
     """Survive a client that crashes.
 
@@ -525,7 +527,7 @@ def survives_crash(example: Example, instead: Replacements) -> None:
         server.expect_service()
 
 
-@_step_of(SERVE_LADDER)
+@_step_of(SERVE_LADDER, assumes="your server notices an idle client at most one second late")
 def drops_idle_client(example: Example, instead: Replacements) -> None:
     """Drop a client that keeps you waiting.
 

@@ -152,7 +152,7 @@ TABLE = {
         ("another decoder during a header", CUTTING, lambda case: case.interleaved and case.cuts[0] < 4),
         ("another decoder during a payload", CUTTING, lambda case: case.interleaved and case.cuts[0] > 4),
     ],
-    "It rejects a length above LIMIT as soon as the header is complete": [
+    "Reject a length above LIMIT as soon as the header is complete": [
         *(
             (f"a length of {size}", LENGTHS, lambda case, size=size: case.length == size)
             for size in (LIMIT + 1, 2**32 - 1)
@@ -160,7 +160,7 @@ TABLE = {
         ("an oversized header in a valid frame's piece", LENGTHS, lambda case: case.joined and case.before),
         ("an oversized frame in one piece", LENGTHS, lambda case: not case.step),
     ],
-    "rejects a payload that is not valid UTF-8": [
+    "reject a payload that is not valid UTF-8": [
         ("invalid UTF-8 in a valid frame's piece", UTF8, lambda case: case.joined and case.before),
         ("invalid UTF-8 at the end of LIMIT bytes", UTF8, lambda case: case.padding + len(case.payload) // 2 == LIMIT),
     ],
@@ -179,7 +179,7 @@ TABLE = {
             lambda case: case.size == LIMIT and case.pause > 1,
         ),
     ],
-    "you should not assume that it has any particular value": [
+    "it may have any value when exchange is called": [
         ("a blocking socket", SEND, lambda case: case.socket_timeout is None),
         ("a nonblocking socket", SEND, lambda case: case.socket_timeout == 0),
         ("a socket with a short timeout", SEND, lambda case: 0 < (case.socket_timeout or 0) < case.pause),
