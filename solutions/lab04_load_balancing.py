@@ -79,8 +79,8 @@ dead_backend()
 # | `self.random` | A random number generator, as in `self.random.uniform(low, high)`. Python's `random` module is not allowed, because runs must be reproducible. |
 # | `check("lab04", ...)` | Shows which steps of a task work, runs the graded checks in simulations and on real processes, and explains any failure. |
 #
-# You may also define your own messages and timers, but the backends and the clients ignore such messages. If you
-# subclass a given message, they treat it as that message and drop the fields that you added.
+# You may also define your own timers and messages, as subclasses of `ds101.Timer` and `ds101.Message`, but the backends
+# and the clients ignore such messages.
 # </details>
 #
 # Your nodes must follow [the rules for attributes](../lab00-break-it/lab00-break-it.ipynb) at the end of the
@@ -115,7 +115,7 @@ from ds101.labs.lab04 import (
 # Write `Balancer`, which pings its backends and forwards each `Request` to the healthy ones in turn, a policy called
 # round-robin. Each client gets exactly one reply: a `Response` when the backend's `Result` arrives, or `Failed` if the
 # attempt times out or no backend is healthy. An attempt is *outstanding* from its `Forward` until its `Result` or its
-# timeout, whichever comes first.
+# timeout, whichever comes first, even if its backend dies in the meantime.
 #
 # This is the longest task, and the other three reuse most of it. The methods without `@on` are only a suggestion, but
 # they make the later tasks short.
@@ -126,41 +126,13 @@ from ds101.labs.lab04 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. The check accepts gaps of up to
-# 1.5 periods, also before the first ping, and it excuses a missing ping for 2.5 periods after that backend's `Result`.
-# The limit is 12 pings to a backend in any five periods, not counting those that you send while handling a `Request`,
-# a `Result`, an `Expire` or Task 3's `Retry` timer.
-#
-# - A backend is *healthy* if a `Pong` from it has arrived in the last two periods. One `Pong` is enough.
-# - It is *dead* if no message from it has arrived for more than five periods, counting from the balancer's start if
-#   none ever has. Never forward a request to a dead backend.
-# - In between, you may treat it either way. A single threshold, such as three periods since the last `Pong`, is fine.
-#
-# A `Result` therefore may count as a sign of life, but it does not have to. Just after the start, a backend that has
-# not answered yet is in between, so an early request may be forwarded to it or, if no backend is healthy, fail at once.
-#
-# *Exactly one reply.* When a `Request` arrives, forward it to one backend at once, and set the timer
-# `Expire(id, attempt)` for `TIMEOUT` seconds. If you treat no backend as healthy, reply with `Failed` at once instead.
-# That is required if all backends are dead, and it is an error if any backend is healthy. An attempt
-# is *outstanding* until the first of two things happens, even if its backend dies in the meantime:
-#
-# - Its `Result` arrives. Reply at once with a `Response` that has the same value.
-# - Its `Expire` timer fires. Reply at once with `Failed`.
-#
-# "At once" means within 5 ms. A backend executes every copy of a `Forward`, so you may repeat one only once, and
-# neither at once nor as a retry. Ignore a `Result` or an `Expire` for a request that you have answered.
-#
-# You may use timers of your own instead of `Expire`. A timeout may be up to 1.5 periods late, so it can wait for the
-# next round of health checks, and you may ignore a `Result` that arrives after `TIMEOUT` seconds. You may also use
-# that allowance to wait for a late `Result` before you reply with `Failed`. While a backend is not healthy, you may
-# ignore its results or let its attempts time out early. Waiting for them serves more clients, but that is not graded.
-#
-# *Round-robin.* The healthy backends take turns. While the same *h* backends are healthy and all others are dead, any
-# *h* consecutive requests must go to *h* different backends.
-#
-# These rules exclude some techniques of production load balancers: hedged requests (a second attempt while the first is
-# outstanding), queueing requests until a backend recovers, pinging dead backends less often, slow start, and circuit
-# breakers that avoid a healthy backend because its requests have timed out.
+# - *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. A backend is *healthy* if its latest
+#   `Pong` is less than three periods old, and *dead* otherwise. Any threshold from two to five periods passes.
+# - *Forwarding.* When a `Request` arrives, forward it at once to one healthy backend, and only once. If none is healthy,
+#   reply with `Failed` at once.
+# - *Exactly one reply.* If the `Result` arrives within `TIMEOUT` seconds, send its value in a `Response` at once.
+#   Otherwise, reply with `Failed` when that time is up.
+# - *Round-robin.* While the same *h* backends are healthy, any *h* consecutive requests go to *h* different backends.
 # </details>
 
 
@@ -355,18 +327,10 @@ operate("lab04", Balancer)
 #
 # <details><summary>Exact rules</summary>
 #
-# The rules for health checks and replies still apply, and this rule replaces round-robin:
+# Task 1's rules still apply, except that this one replaces round-robin: no healthy backend may have a lower load than the
+# one that you choose. You may break ties in any way.
 #
-# - *Least outstanding requests.* No healthy backend may have a lower load than the one that you choose. You may break
-#   ties in any way. A backend that is in between, such as one that has not answered since the start, may be left out
-#   of the comparison. If you choose it, the rule still applies.
-#
-# You must therefore compare all healthy backends. Sampling two of them (the *power of two choices*) or weighting them
-# by latency does not satisfy this rule.
-#
-# The check also measures the effect on *tail latency*. Three backends need 20 ms per request, a fourth needs 500 ms,
-# and 40 requests arrive per second for 3 s, beginning when all four are healthy. `PERIOD` is 0.4 s and `TIMEOUT` is
-# 1 s. At least 90% of the requests must get a `Response` within 100 ms. With these settings, the rule guarantees that.
+# The check also measures *tail latency* while one of four backends is slow. If you follow the rule, you pass that too.
 # </details>
 
 
@@ -434,34 +398,17 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# All other rules of Task 2 apply to every attempt. Your `start` and `accept` should do their own part and call
-# `super().start()` and `super().accept(request, client)` for the rest.
+# Task 2's rules apply to every attempt, including the choice of a backend. Ignore the `Result` of an attempt that has
+# timed out.
 #
-# If a late `Result` of an earlier attempt arrives while the request is still unanswered, you may ignore it, which is
-# simplest, or use it for the `Response`. If you use it, make no further attempt. An attempt that is still outstanding
-# may then stop counting as load at once, or when it ends.
+# - *Retry budget.* The bucket starts with `MAX_TOKENS` tokens and never holds more. Every `Request` adds one, even if it
+#   fails at once.
+# - *Retrying.* When attempt *k* times out, retry if *k* is less than `MAX_ATTEMPTS` and the bucket holds at least
+#   `RETRY_COST` tokens, which you then remove. Otherwise, reply with `Failed`.
+# - *Exponential backoff with jitter.* Before attempt *k* + 1, wait for a random time between half of the limit
+#   `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))` and the whole limit.
 #
-# *Retry budget.* Keep one token bucket for all requests.
-#
-# - It starts with `MAX_TOKENS` tokens. Each `Request` adds one token when it arrives, even if it fails at once, but the
-#   bucket never holds more than `MAX_TOKENS`.
-# - When attempt *k* times out, decide in that handler. If *k* is less than `MAX_ATTEMPTS` and the bucket holds at least
-#   `RETRY_COST` tokens, remove that many and schedule a retry. Otherwise, reply with `Failed` and remove nothing.
-# - You may instead both check the bucket and remove the tokens when the wait is over. You may also refund the tokens
-#   for a retry that is never sent.
-#
-# *Exponential backoff with jitter.* After attempt *k*, the limit of the wait is
-# `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))`. Draw each wait at random from a range that ends at that limit and
-# covers at least a tenth of it. The check may miss a range that is a little too low or narrow. *Equal jitter* begins at
-# half of the limit, and *full jitter* begins at zero. Decorrelated jitter exceeds the limit. If a timeout is late or
-# early, the wait counts from the moment when you set a timer that has the request's `id`, such as `Retry`. When the wait
-# is over, choose a backend again, which may be the same one, and forward attempt *k* + 1. If no backend is healthy at
-# that moment, reply with `Failed`.
-#
-# *Recovery from a retry storm.* Two backends need 200 ms per request, and six requests arrive per second, so they are
-# 60% busy. Then both stall for 3 s: they answer pings and add requests to their queues, but begin no work. Every
-# request that arrives 12 s or more after the end of the stall must get a `Response`. This check uses a `PERIOD` of
-# 0.4 s, a `MAX_ATTEMPTS` of 4 and the defaults otherwise. With these settings, the rules above guarantee the recovery.
+# The check also tests *recovery from a retry storm*, which these rules guarantee in its scenario.
 # </details>
 
 
@@ -553,19 +500,15 @@ check("lab04", Retrying, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The rules for health checks and replies still apply, and these two rules replace round-robin:
+# Task 1's rules still apply, except that these two replace round-robin:
 #
-# - *Minimal disruption.* If a key goes to backend A while B is healthy, it must never go to B while A is healthy. A key
-#   therefore moves only when its backend fails or when another backend comes up and takes it over. As in Task 1, you
-#   may either use or skip a backend that is in between.
-# - *Balanced key distribution.* The check requests 300 keys while three of eight backends are up, starts a fourth, and
-#   requests them again. Both times, each of the *h* healthy backends must get between a third of 300 / *h* keys and
-#   twice 300 / *h*. The check repeats this with the other four. Rendezvous hashing passes, as does a ring with at
-#   least 100 points per backend.
+# - *Minimal disruption.* The choice depends only on the key and the healthy backends. If a key goes to backend A while B
+#   is healthy, it must never go to B while A is healthy.
+# - *Balanced key distribution.* Whichever backends are healthy, each gets between a third of its fair share of 300 keys
+#   and twice that share. Rendezvous hashing passes, as does a ring with at least 100 points per backend.
 #
-# The choice may depend only on the key and the healthy backends, which rules out consistent hashing with bounded loads.
-# In this task, the balancer may crash and restart. It may forget its unanswered requests, but minimal disruption must
-# hold across the restart.
+# In this task, the balancer may crash and restart. It may forget its unanswered requests, but both rules must hold across
+# the restart.
 # </details>
 
 

@@ -12,8 +12,8 @@ from ds101.checks.result import CheckResult, Requirement, broken
 from ds101.event import Event
 from ds101.event_pairs import NODE_EVENTS
 from ds101.labs.lab04.harness import BALANCER
-from ds101.labs.lab04.scenarios import JOIN_AT
 from ds101.labs.stages import Aim
+from ds101.labs.stages.analysis.message_cost import itemized
 from ds101.labs.stages.analysis.violations import Violations
 from ds101.text import distinguish
 from ds101.trace import Trace
@@ -53,7 +53,7 @@ NO_EXTRA_ATTEMPT = Requirement(
     "Which event caused this Forward, and which attempt of the request was outstanding at that moment?",
 )
 EXPIRES_ON_TIME = Requirement(
-    "An attempt without a Result expires TIMEOUT seconds after it was forwarded, or at most 1.5 periods later.",
+    "An attempt without a Result expires TIMEOUT seconds after it was forwarded.",
     "Does each attempt get its own Expire timer, set for `self.TIMEOUT`? Can anything cancel or replace that timer "
     "while the attempt is outstanding?",
 )
@@ -122,9 +122,9 @@ MAX_LATENESS = MAX_PING_GAP  # A timeout may wait for the next round of health c
 AT_ONCE = 0.005  # The time in seconds for which a handler may defer its work, as with a message to itself.
 REQUEST_EVENTS = ("Request", "Result", "Expire", "Retry")
 EPSILON = 1e-4  # An allowance for rounding, in seconds.
-PING_RULE = "Every backend, dead or alive, must be pinged at least every 1.5 periods."
+PING_RULE = "Every backend, dead or alive, must be pinged once per period."
 HEDGING_RULE = "A request may have only one outstanding attempt, which rules out hedged requests."
-COPY_RULE = "A Forward may be repeated only once, and not immediately, because a backend executes every copy."
+COPY_RULE = "Send each Forward only once, because a backend executes every copy."
 PONG_RULE = "A backend with a recent Pong is healthy, however many of its attempts have timed out."
 
 
@@ -236,6 +236,7 @@ class Monitor:
         self.reliable_choices: int | None = None  # After this many choices, a violation made the loads uncertain.
         self.timeouts: dict[int, Event] = {}  # For each attempt's number, the last event before such a backoff.
         self.responses = 0
+        self._trace = run.trace
         self._settings, self._retries, self._reading = run.settings, retries, reading
         self._period = run.settings["PERIOD"]
         self._margin = run.settings.get("margin", 0.0) + EPSILON
@@ -299,7 +300,7 @@ class Monitor:
         self._forwards = defaultdict[tuple[str, str], list[float]](list)  # The times, by the receiver and the fields.
         self._started = self._now if running else inf
         self._pinged: dict[str, float] = {}
-        self._limited_pings = defaultdict[str, list[float]](list)  # The times of those that count toward MAX_PINGS.
+        self._limited_pings = defaultdict[str, list[Event]](list)  # Those that count toward MAX_PINGS.
         self._served = dict.fromkeys(self._backends, -inf)  # The time of each backend's latest Result.
         self._superseded: dict[int, _Request] = {}  # Those that were answered during an attempt, by an earlier one.
         self._ponged = dict.fromkeys(self._backends, -inf)
@@ -533,13 +534,15 @@ class Monitor:
         return len(times) == 2 and times[1] - times[0] > AT_ONCE and not has_timed_out
 
     def _check_ping_rate(self, ping: Event) -> None:
-        times = self._limited_pings[ping.dst]
-        times.append(self._now)
-        if len(times) > MAX_PINGS and (periods := (self._now - times[-1 - MAX_PINGS]) / self._period) < PING_WINDOW:
+        self._limited_pings[ping.dst].append(ping)
+        recent = self._limited_pings[ping.dst][-1 - MAX_PINGS :]
+        periods = (ping.at - recent[0].at) / self._period
+        # Only the first violation is reported, and itemizing each later one would be slow.
+        if len(recent) > MAX_PINGS and periods < PING_WINDOW and RuleGroup.HEALTH not in self.violations:
             window, _ = distinguish(periods, PING_WINDOW, spec=(".2f", ""))
             problem = f"n1 had pinged {ping.dst} {MAX_PINGS + 1} times in {window} periods."
-            limit = f"The limit is {MAX_PINGS} pings in {PING_WINDOW} periods."
-            self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{limit}", ping, self._round)
+            detail = f"{PING_RULE}\n{itemized(self._trace, recent)}"
+            self._report(RuleGroup.HEALTH, PINGS_EVERY_PERIOD, f"{problem}\n{detail}", ping, self._round)
 
     def _check_forward(self, request: _Request, send: Event) -> None:
         if request.state is State.WAITING and self._reading.pays_late:
@@ -697,7 +700,8 @@ def _handler_runs(run: Run) -> Iterator[tuple[Event, list[Event]]]:
 MANY_REQUESTS = 100
 
 
-def _forwards(run: Run) -> list[Event]:
+def forwards_in(run: Run) -> list[Event]:
+    """Return the sending of every Forward."""
     return [event for event in run.trace if event.kind == "send" and event.type == "Forward"]
 
 
@@ -717,7 +721,7 @@ def _after_silence(run: Run, message: str) -> Iterator[Event]:
 def _recovers_with_attempt(run: Run) -> bool:
     recoveries = list(_after_silence(run, "Pong"))
     served_at = {event.body["id"]: event.at for event in run.trace if (event.kind, event.type) == ("deliver", "Result")}
-    for forward in _forwards(run):
+    for forward in forwards_in(run):
         ended = min(served_at.get(forward.body["id"], inf), forward.at + run.settings["TIMEOUT"])
         if any(pong.src == forward.dst and forward.at < pong.at < ended for pong in recoveries):
             return True
@@ -735,20 +739,14 @@ def _is_flooded(run: Run) -> bool:
 
 
 def _most_attempts(run: Run) -> int:
-    return max((forward.body["attempt"] for forward in _forwards(run)), default=0)
+    return max((forward.body["attempt"] for forward in forwards_in(run)), default=0)
 
 
 def _retries_after_rejection(run: Run) -> bool:
-    forwards = _forwards(run)
+    forwards = forwards_in(run)
     forwarded = {forward.body["id"] for forward in forwards}
     last_retry = max((forward.at for forward in forwards if forward.body["attempt"] > 1), default=0.0)
     return any(call.request.id not in forwarded and call.began < last_retry for call in run.history)
-
-
-def _uses_new_backend(run: Run) -> bool:
-    forwards = _forwards(run)
-    earlier = {forward.dst for forward in forwards if forward.at < JOIN_AT}
-    return bool(earlier) and any(forward.dst not in earlier for forward in forwards)
 
 
 RESULT_WITHOUT_PONGS = Aim(
@@ -762,7 +760,6 @@ LAST_ATTEMPT = Aim(
     "a request used all of its attempts", lambda run: _most_attempts(run) >= run.settings["MAX_ATTEMPTS"]
 )
 RETRY = Aim("a request was retried", lambda run: _most_attempts(run) > 1)
-NEW_BACKEND = Aim("a key moved to the backend that had joined", _uses_new_backend)
 
 
 # Filters that shorten the counterexamples of lab04.

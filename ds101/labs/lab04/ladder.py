@@ -7,7 +7,7 @@ from math import inf
 from typing import Any, NoReturn
 
 from ds101.event import TRIGGERS, Event
-from ds101.labs.lab04.analysis import DEAD_PERIODS, EPSILON, MAX_LATENESS, MAX_PING_GAP, MAX_PINGS, PING_WINDOW
+from ds101.labs.lab04.analysis import AT_ONCE, DEAD_PERIODS, EPSILON, MAX_LATENESS, MAX_PING_GAP, MAX_PINGS, PING_WINDOW
 from ds101.labs.lab04.given import Failed, Forward, Ping, Pong, Request, Response, Result
 from ds101.labs.lab04.harness import BALANCER, behind
 from ds101.labs.ladders import Example, Ladder, Sent
@@ -66,7 +66,14 @@ def _await_failures(example: Example, *numbers: int, timeouts: int = 1) -> None:
 
 
 def _attempts(example: Example, number: int) -> list[Sent[Forward]]:
-    return [attempt for attempt in example.sent(Forward, sender=BALANCER) if attempt.message.id == number]
+    """Return a request's Forwards, without the single later copy of an attempt that the graded checks accept too."""
+    sent = [forward for forward in example.sent(Forward, sender=BALANCER) if forward.message.id == number]
+    attempts = sent[:1]
+    for previous, forward in pairwise(sent):
+        is_copy = (forward.receiver, forward.message) == (previous.receiver, previous.message)
+        if not (is_copy and previous is attempts[-1] and AT_ONCE < forward.at - previous.at < TIMEOUT - EPSILON):
+            attempts.append(forward)
+    return attempts
 
 
 def _handlers(example: Example, number: int) -> list[Event]:

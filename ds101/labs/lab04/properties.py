@@ -2,6 +2,7 @@
 
 from bisect import bisect
 from collections import Counter
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from math import sqrt
 
@@ -14,15 +15,16 @@ from ds101.labs.lab04.analysis import (
     Monitor,
     RuleGroup,
     broken_at,
+    forwards_in,
     last_steps,
     monitor_of,
     without_health_checks,
 )
 from ds101.labs.lab04.given import Response
-from ds101.labs.lab04.scenarios import JOIN_AT, KEY_COUNT, RECOVERED_AT, STALL
+from ds101.labs.lab04.scenarios import KEY_COUNT, RECOVERED_AT, STALL
 from ds101.labs.lab04.stages import (
-    GROWTH,
     HEALTH_STAGES,
+    KEY_SHARES,
     LEAST_LOADED_STAGES,
     RETRY_STAGES,
     SLOW_BACKEND,
@@ -33,6 +35,7 @@ from ds101.labs.resent_messages import resent_messages
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
 from ds101.labs.stages.analysis.handler_runs import handler_runs
+from ds101.labs.stages.analysis.message_cost import itemized
 from ds101.text import counted, distinguish, join_names
 from ds101.trials import Run
 from ds101.trials.faults.fault_timeline import Span
@@ -184,8 +187,14 @@ def tail_latency(run: Run) -> CheckResult:
     served = [call for call in run.history if isinstance(call.reply, Response)]
     fast = sum(call.ended is not None and call.ended - call.began <= MAX_LATENCY for call in served)
     if 100 * fast < PERCENTILE * len(run.history):
+        counts = Counter(forward.dst for forward in forwards_in(run))
+        lines = [
+            f"n{number} needs {1000 * seconds:g} ms per request, and got {counts[f'n{number}']}."
+            for number, seconds in enumerate(run.settings["service"], start=2)
+        ]
         return broken(
-            f"Only {fast} of {len(run.history)} requests got a Response within 100 ms, but {PERCENTILE}% should have.",
+            f"Only {fast} of {len(run.history)} requests got a Response within 100 ms, but {PERCENTILE}% should have.\n"
+            + "\n".join(lines),
             rule=FAST_RESPONSES,
         )
     return verdict(run.analysis(monitor_of), RuleGroup.REPLY)  # A Response counts only if a backend produced it.
@@ -314,7 +323,7 @@ def storm_recovery(run: Run) -> CheckResult:
     if failed := [call for call in late if not isinstance(call.reply, Response)]:
         return broken(
             f"The stall ended at {STALL[1]:g} s, but {len(failed)} of the {len(late)} requests that arrived after "
-            f"{RECOVERED_AT:g} s got no Response."
+            f"{RECOVERED_AT:g} s got no Response.\n{itemized(run.trace, forwards_in(run))}"
         )
     return holds() if run.analysis(monitor_of, retries=True).backoffs else inconclusive(NO_RETRY)
 
@@ -322,6 +331,10 @@ def storm_recovery(run: Run) -> CheckResult:
 # Task 4: a key moves only when it has to, and every backend gets about its fair share of the keys.
 
 MIN_SHARE, MAX_SHARE = 1 / 3, 2  # Multiples of the fair share.
+# A small share varies more by chance. Even with a ring of only 100 points per backend, the square root of a backend's
+# number of keys has a standard deviation below 0.58, so this distance is about six of those.
+MAX_ROOT_DISTANCE = 3.4
+MAX_MOVED_KEYS = 3  # A bug that moves no more keys than this costs only the points for minimal disruption.
 
 STABLE_CHOICE = Requirement(
     "A key that goes to one backend while another is healthy never goes to the second while the first is healthy.",
@@ -335,10 +348,19 @@ FAIR_SHARE = Requirement(
     "span the whole range of the hash? Which backends take over the keys of one that is down?",
 )
 FEW_KEYS_MOVE = Requirement(
-    "When a backend joins, keys move only to that backend.",
-    "Does the choice between two old backends depend on how many backends are healthy, or on their positions in a "
-    "list?",
+    "A key moves only if its backend fails, or to a backend that has come up.",
+    "Does the choice between two backends depend on how many backends are healthy, or on their positions in a list?",
 )
+
+
+def _needless_moves(choices: Sequence[Choice]) -> Iterator[tuple[Choice, Choice]]:
+    """Yield an earlier and a later choice for the same key, each of which passed over the other's backend."""
+    preferred: dict[tuple[str, str, str], Choice] = {}  # By the key, the chosen backend and one that was passed over.
+    for choice in choices:
+        for other in choice.healthy:
+            if other != choice.backend and (earlier := preferred.get((choice.key, other, choice.backend))):
+                yield earlier, choice
+            preferred[choice.key, choice.backend, other] = choice
 
 
 @property_of(
@@ -356,19 +378,15 @@ def minimal_disruption(run: Run) -> CheckResult:
     those times. The rules for replies and health checks still hold.
     """
     monitor = run.analysis(monitor_of)
-    preferred: dict[tuple[str, str, str], Choice] = {}  # By the key, the chosen backend and one that was passed over.
-    for choice in monitor.choices:
-        for other in choice.healthy:
-            if other != choice.backend and (earlier := preferred.get((choice.key, other, choice.backend))):
-                return broken_at(
-                    choice.at,
-                    f"the key {choice.key!r} went to {choice.backend} while {other} was healthy. But at "
-                    f"{earlier.at:.3f} s, it went to {other} while {choice.backend} was healthy.",
-                    STABLE_CHOICE,
-                    choice.send,
-                    earlier.send,
-                )
-            preferred[choice.key, choice.backend, other] = choice
+    for earlier, later in _needless_moves(monitor.choices):
+        return broken_at(
+            later.at,
+            f"the key {later.key!r} went to {later.backend} while {earlier.backend} was healthy. But at "
+            f"{earlier.at:.3f} s, it went to {earlier.backend} while {later.backend} was healthy.",
+            STABLE_CHOICE,
+            later.send,
+            earlier.send,
+        )
     return verdict(monitor)
 
 
@@ -378,35 +396,45 @@ def minimal_disruption(run: Run) -> CheckResult:
     title="balanced key distribution",
     hint="How evenly do a few random points divide a ring? Which backends take over the keys of one that is down?",
     needs=("Sticky",),
-    stages=(GROWTH,),
+    stages=(KEY_SHARES,),
     show_run=False,
 )
 def balance(run: Run) -> CheckResult:
-    """Before and after a backend joins, each healthy backend gets between a third of its fair share of 300 keys and
-    twice that share, and only the new backend's keys move.
+    """Whichever backends are healthy, each gets between a third of its fair share of 300 keys and twice that share,
+    and keys do not move between backends that stay healthy.
     """
     choices = run.analysis(monitor_of).choices
-    before, after = ([choice for choice in choices if (choice.at > JOIN_AT) == joined] for joined in (False, True))
-    if len(before) != KEY_COUNT or len(after) != KEY_COUNT:
+    measured = [choice for choice in choices if 1 <= choice.id <= KEY_COUNT]
+    if len(measured) != KEY_COUNT:  # This also keeps shrinking from picking keys that any hash would divide unevenly.
         return inconclusive("Not every request was forwarded exactly once.")
-    for phase in (before, after):
-        counts, healthy = Counter(choice.backend for choice in phase), phase[0].healthy
-        for backend in healthy:
-            if not MIN_SHARE <= counts[backend] * len(healthy) / KEY_COUNT <= MAX_SHARE:
-                return broken(
-                    f"With {len(healthy)} healthy backends, {backend} got {counts[backend]} of {KEY_COUNT} keys. "
-                    f"Its fair share is {KEY_COUNT // len(healthy)}.",
-                    rule=FAIR_SHARE,
-                )
-    owners = {choice.key: choice.backend for choice in before}
-    moved = [choice for choice in after if choice.backend != owners.get(choice.key)]
-    if needless := [choice for choice in moved if choice.backend in before[0].healthy]:
-        return broken(
-            f"When a backend joined, {len(moved)} of {KEY_COUNT} keys moved, {len(needless)} of them to old backends.",
-            rule=FEW_KEYS_MOVE,
-            about=needless[0].send,
-        )
-    return holds() if before[0].healthy else inconclusive("No backend was healthy.")
+    healthy = measured[0].healthy
+    if not healthy or any(choice.healthy.keys() != healthy.keys() for choice in measured):
+        return inconclusive("The same backends did not stay healthy while the keys were requested.")
+    counts, fair = Counter(choice.backend for choice in measured), KEY_COUNT / len(healthy)
+    for backend in healthy:
+        is_significant = abs(sqrt(counts[backend]) - sqrt(fair)) > MAX_ROOT_DISTANCE
+        if is_significant and not MIN_SHARE <= counts[backend] / fair <= MAX_SHARE:
+            shares = join_names([f"{counts[node]} to {node}" for node in sorted({*healthy, *counts})])
+            return broken(
+                f"With {len(healthy)} healthy backends, {backend} got {counts[backend]} of {KEY_COUNT} keys. "
+                f"Its fair share is {fair:.0f}.\nn1 sent {shares}.",
+                rule=FAIR_SHARE,
+            )
+    return _check_moved_keys(choices)
+
+
+def _check_moved_keys(choices: Sequence[Choice]) -> CheckResult:
+    """Return a failure if many keys moved. Otherwise, round-robin would earn the points for an even distribution."""
+    moves = list({later.key: (earlier, later) for earlier, later in _needless_moves(choices)}.values())
+    if len(moves) <= MAX_MOVED_KEYS:
+        return holds()
+    lines = [
+        f"{later.key!r} went to {earlier.backend} at {earlier.at:.3f} s, and to {later.backend} at {later.at:.3f} s."
+        for earlier, later in moves[: MAX_MOVED_KEYS + 1]
+    ]
+    headline = f"{len(moves)} keys moved between two backends that were both healthy."
+    _, first_move = moves[0]
+    return broken("\n".join([headline, *lines]), rule=FEW_KEYS_MOVE, about=first_move.send)
 
 
 # The technique that this lab rules out, and how to recognize it in a run.

@@ -238,7 +238,7 @@ def _arrivals(random: Random, rolling: bool) -> Iterator[float]:
 
 
 def _outages(random: Random, backends: Sequence[str], length: float, rolling: bool) -> Iterator[list[FaultEvent]]:
-    """Yield crashes, pauses and runs of lost pings. Often, as many backends recover as fail at the same moment."""
+    """Return the faults of all phases. Often, as many backends recover as fail at the same moment."""
     down = []  # The backends that are down in each phase.
     count = random.randrange(len(backends))
     for _ in range(PHASES):
@@ -248,9 +248,16 @@ def _outages(random: Random, backends: Sequence[str], length: float, rolling: bo
         count = max(1, len(backends) // 3)
         down = [[]]
         down += [random.sample(backends, count) for _ in range(PHASES - 1)]
+    return _faults_for(random, backends, down, length)
+
+
+def _faults_for(
+    random: Random, backends: Sequence[str], down: Sequence[Sequence[str]], length: float
+) -> Iterator[list[FaultEvent]]:
+    """Yield crashes, pauses and runs of lost pings, given the backends that are down in each phase of this length."""
     for node in backends:
         states = [node in nodes for nodes in down]
-        for is_down, group in groupby(range(PHASES), states.__getitem__):
+        for is_down, group in groupby(range(len(down)), states.__getitem__):
             if not is_down:
                 continue
             phases = list(group)
@@ -265,9 +272,6 @@ def _outages(random: Random, backends: Sequence[str], length: float, rolling: bo
 
 STALL = (1.0, 4.0)  # The interval in which the backends of `stalled_backends` stall, in seconds.
 RECOVERED_AT = 16.0  # seconds
-KEY_COUNT = 300  # The number of keys in `growing_cluster`.
-JOIN_AT = 3.5  # The time at which its fourth backend joins, in seconds.
-KEY_PATTERNS = ("user{}", "/restaurants/downtown/lunch/menus/{}/dishes/today/index.html")
 
 
 def stream(keys: Sequence[str], rate: float, begin: float, first_id: int = 1) -> dict[str, list[Call]]:
@@ -381,25 +385,67 @@ def stalled_backends(random: Random, size: int) -> Iterator[Trial]:
         yield _steady_trial(random, stream(["home"] * 110, rate=6, begin=0.7), settings)
 
 
-def growing_cluster(random: Random, size: int) -> Iterator[Trial]:
-    """Yield trials that request many keys from three of eight backends, and again after a fourth has joined."""
-    settings = {"PERIOD": 0.4, "TIMEOUT": 1.0, "service": (0.001,) * 8}
-    backends = others = node_names(9)[1:]
-    for index in range(1 + size):
-        if index % 2 == 0:  # Three neighbors are up, so a backend that inherits from the absent ones gets too much.
-            first = random.randint(0, 5)
-            present = backends[first : first + 3]
-            joining = random.choice([node for node in backends if node not in present])
-        else:  # The four that the previous trial left out, beginning with three that are not neighbors.
-            present, joining = others, random.choice(others[1:3])
-        others = [node for node in backends if node not in (*present, joining)]
-        crashes = [list(begin_and_end(0.0, JOIN_AT, "crash", joining))]
-        crashes += [list(begin_and_end(0.0, 5.0, "crash", node)) for node in others]
+# Trials in which the largest number of backends keep failing and returning.
+
+EIGHT_BACKENDS = node_names(9)[1:]
+MANY_PHASES = 9
+SHORT_PHASE = 6  # periods
+SETTLED = 5.1  # This many periods into a phase, every backend that is down counts as dead.
+KEY_COUNT = 300  # The requests for all keys have the IDs from 1 to this number.
+SAMPLED_KEYS = 12  # This many of those keys are requested in every phase.
+KEY_PATTERNS = ("user{}", "/restaurants/downtown/lunch/menus/{}/dishes/today/index.html")
+# The number of backends among which each trial divides the keys, and whether they are neighbors. If they are, a backend
+# that inherits the keys of the dead ones next to it gets too many.
+SURVIVORS = ((3, True), (8, True), (4, True), (2, False), (5, True), (3, False), (6, False), (7, False))
+
+
+def _repeated_outages(random: Random, survivors: Sequence[str], period: float) -> Iterator[list[FaultEvent]]:
+    """Return faults that leave only the survivors up. Before that, one fails four times, and one for 42 periods."""
+    flapping, absent = random.sample(survivors, 2)
+    others = [node for node in EIGHT_BACKENDS if node not in (flapping, absent)]
+    down: list[list[str]] = [[]]
+    for phase in range(1, MANY_PHASES - 1):
+        failing = [absent, flapping] if phase % 2 else [absent]
+        down.append(failing + random.sample(others, random.randint(0, 5)))
+    down.append([node for node in others if node not in survivors])
+    return _faults_for(random, EIGHT_BACKENDS, down, SHORT_PHASE * period)
+
+
+def repeated_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which attempts are lost in outage after outage, until all eight backends are up again."""
+    period = 0.1
+    for timeout in (8 * period, period / 2) * 3 * size:
+        settings = {
+            "PERIOD": period,
+            "TIMEOUT": timeout,
+            "service": [period * random.choice((0.02, 0.1, 0.6)) for _ in EIGHT_BACKENDS],
+            **_retries(attempts=6, backoff=(timeout / 8, 2 * timeout), cost=10, tokens=50),
+        }
+        workload: dict[str, list[Call]] = {}
+        for phase in range(MANY_PHASES):
+            # The early requests can go to backends that have just failed. The later ones occupy all backends at once.
+            for offset, number, rate in ((0.1, 3, 20), (SETTLED, 8, 5000)):
+                begin = (phase * SHORT_PHASE + offset) * period
+                workload |= stream(["home"] * number, rate=rate, begin=begin, first_id=len(workload) + 1)
+        yield with_faults(_steady_trial(random, workload, settings), _repeated_outages(random, EIGHT_BACKENDS, period))
+
+
+def keys_during_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials that request a few keys in each phase of repeated outages, and all keys in the last phase."""
+    period = 0.4
+    settings = {"PERIOD": period, "TIMEOUT": 1.0, "service": (0.0002,) * len(EIGHT_BACKENDS)}
+    for index, (number, are_neighbors) in enumerate(SURVIVORS * size):
+        first = random.randint(0, len(EIGHT_BACKENDS) - number)
+        survivors = EIGHT_BACKENDS[first : first + number] if are_neighbors else random.sample(EIGHT_BACKENDS, number)
         pattern = KEY_PATTERNS[index % len(KEY_PATTERNS)]
-        keys = [pattern.format(number) for number in random.sample(range(10**4), KEY_COUNT)]
-        before = stream(keys, rate=500, begin=2.5)
-        after = stream(keys, rate=500, begin=JOIN_AT + 0.7, first_id=KEY_COUNT + 1)
-        yield with_faults(_steady_trial(random, before | after, settings), crashes)
+        keys = [pattern.format(page) for page in random.sample(range(10**4), KEY_COUNT)]
+        *earlier, last = ((phase * SHORT_PHASE + SETTLED) * period for phase in range(MANY_PHASES))
+        # These requests take less than half a period, so no Pong becomes too old, even if Results replace the pings.
+        workload = stream(keys, rate=2000, begin=last)
+        for begin in earlier:
+            sample = random.sample(keys[:SAMPLED_KEYS], SAMPLED_KEYS)
+            workload |= stream(sample, rate=160, begin=begin, first_id=len(workload) + 1)
+        yield with_faults(_steady_trial(random, workload, settings), _repeated_outages(random, survivors, period))
 
 
 # Trials in which many backends fail together, or the balancer restarts in a new interpreter.
@@ -407,7 +453,7 @@ def growing_cluster(random: Random, size: int) -> Iterator[Trial]:
 
 def mass_outages(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials in which at least half of eight backends fail at once, and again just after they have recovered."""
-    backends = node_names(9)[1:]
+    backends = EIGHT_BACKENDS
     for index in range(6 * size):
         period = random.choice((0.05, 0.1))
         settings = {"PERIOD": period, "TIMEOUT": period, "service": (period / 50,) * len(backends)}
@@ -457,30 +503,22 @@ def _spread_keys(random: Random, slots: int) -> list[str]:
 
 
 def shrinking_cluster(random: Random, size: int) -> Iterator[Trial]:
-    """Yield trials that request many keys from eight, six and four backends, to find the few that move needlessly.
+    """Yield trials that request many keys from eight backends and then from five, to find the few that move needlessly.
 
     The first backends fail, because their points displace the others in a ring that resolves collisions by probing.
     """
     all_keys = [key for _ in range(size) for key in _spread_keys(random, 512)]
     trials = 8 * size  # One large trial would be too slow to shrink.
     for index in range(trials):
-        yield _departures(random, all_keys[index::trials], ("n2", "n3", "n4", "n5"))
+        yield _departures(random, all_keys[index::trials])
 
 
-def random_departures(random: Random, size: int) -> Iterator[Trial]:
-    """Yield trials that request many keys from eight backends, from any six of them, and from any three of those."""
-    for _ in range(6 * size):
-        failing = random.sample(node_names(9)[1:], 5)
-        yield _departures(random, _spread_keys(random, 40), failing)
-
-
-def _departures(random: Random, keys: Sequence[str], failing: Sequence[str]) -> Trial:
-    """Request the keys at first, after two of these backends have failed, and after the rest of them have."""
+def _departures(random: Random, keys: Sequence[str]) -> Trial:
+    """Request the keys before and after the first three backends have failed."""
     settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
-    failures = dict.fromkeys(failing[:2], 1.1) | dict.fromkeys(failing[2:], 3.6)
-    crashes = [list(begin_and_end(at, 6.1, "crash", node)) for node, at in failures.items()]
+    crashes = [list(begin_and_end(1.1, 3.6, "crash", node)) for node in EIGHT_BACKENDS[:3]]
     calls: list[Call] = []
-    for begin in (0.65, 3.15, 5.65):
+    for begin in (0.65, 3.15):
         # Requests that overlap would interleave differently after each removal, which stalls shrinking.
         requests = stream(keys, rate=160, begin=begin, first_id=len(calls) + 1)
         calls += chain.from_iterable(requests.values())

@@ -3,12 +3,12 @@
 import pytest
 
 from autograder.mutants import listed, mutant_named, reference
-from autograder.mutants.lab04 import CORRECT, PAY, SINGLE_TIMER
+from autograder.mutants.lab04 import CORRECT, HASH, PAY, PING, SET_EXPIRE, SINGLE_TIMER
 from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughput
 from ds101.labs.lab04.analysis import Monitor, RuleGroup, monitor_of
 from ds101.labs.lab04.harness import behind
-from ds101.labs.lab04.properties import backoff, health_checks, one_reply, retry_budget, round_robin
-from ds101.labs.lab04.scenarios import stream
+from ds101.labs.lab04.properties import backoff, balance, health_checks, one_reply, retry_budget, round_robin
+from ds101.labs.lab04.scenarios import KEY_COUNT, stream
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
 from ds101.trials import Trial
@@ -109,6 +109,57 @@ def test_the_budget_applies_to_a_balancer_with_a_timer_of_its_own():
 def test_a_real_timer_of_its_own_may_be_late():
     balancer, *_ = with_single_timer({"Sweep(), after=self.TIMEOUT": "Sweep(), after=2 * self.TIMEOUT"})
     assert not Monitor(run_of(balancer, service=(0.3,), margin=0.5)).violations
+
+
+def test_a_report_about_frequent_pings_says_what_sent_them():
+    balancer, *_ = listed("lab04", "three pings", {PING: f"for _ in range(3): {PING}"}).parts()
+    assert "10 × `Ping`, sent by the timer `Probe`" in health_checks.check(run_of(balancer)).headline
+
+
+def balance_with(first_share, keys=KEY_COUNT):
+    """Check a run in which n2 gets this many of the keys, and the seven other backends divide the rest evenly."""
+    choice = f"return 'n2' if int(key) < {first_share} else self.peers[1 + int(key) % 7]"
+    *_, sticky = listed("lab04", f"share of {first_share}", {HASH: choice}).parts()
+    workload = stream([str(key) for key in range(keys)], rate=2000, begin=0.05)
+    trial = Trial(None, workload=workload, settings=SETTINGS | {"service": (0.0001,) * 8})
+    return balance.check(trial.run(lambda settings: behind(sticky, settings), watch=False))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("share", "verdict"), [(8, Verdict.HOLDS), (90, Verdict.HOLDS), (91, Verdict.BROKEN)])
+def test_a_share_of_the_keys_may_be_out_of_bounds_only_as_far_as_chance_explains(share, verdict):
+    assert balance_with(share).verdict is verdict
+
+
+@pytest.mark.slow
+def test_a_report_about_an_unfair_share_lists_all_shares():
+    assert "n1 sent 7 to n2, 42 to n3," in balance_with(7).headline
+
+
+def test_a_selection_of_the_keys_says_nothing_about_the_shares():
+    assert balance_with(20, keys=20).verdict is Verdict.INCONCLUSIVE
+
+
+AGAIN_TIMER = "from ds101 import Timer\nclass Again(Timer):\n    id: int\n    attempt: int\n    key: str\n"
+REPEATS_FORWARD = {
+    "class Balancer(Frontend):": f"{AGAIN_TIMER}class Balancer(Frontend):",
+    SET_EXPIRE: f"""{SET_EXPIRE}\
+        self.set_timer(Again(request_id, attempt, key), after=self.TIMEOUT / 2)
+
+    @on(Again)
+    def repeat(self, timer):
+        if backend := self.outstanding.get((timer.id, timer.attempt)):
+            self.send(backend, Forward(timer.id, timer.attempt, timer.key))
+""",
+}
+
+
+@pytest.mark.slow
+def test_the_steps_accept_the_single_copy_of_a_forward_that_the_graded_checks_accept():
+    lab = find_lab("lab04")
+    parts = lab.parts_among(listed(lab.name, "repeats each Forward", REPEATS_FORWARD).parts())
+    assert not Monitor(run_of(parts["Retrying"], requests=3, service=(5.0,), **RETRIES), retries=True).violations
+    assert climb(lab, next(ladder for ladder in lab.ladders if ladder.part == "Retrying"), parts).is_complete
 
 
 COMMON_BUGS = {

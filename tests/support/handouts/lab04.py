@@ -8,7 +8,7 @@ from autograder.mutants import listed
 from ds101.labs.lab04 import Failed, Response
 from ds101.labs.lab04.analysis import RECOVERY_WITH_LOAD, RESULT_WITHOUT_PONGS, monitor_of
 from ds101.labs.lab04.properties import MANY_BACKOFFS
-from ds101.labs.lab04.scenarios import JOIN_AT
+from ds101.labs.lab04.scenarios import KEY_COUNT
 from handouts import Claim
 
 BUDGET, BACKOFF = "retry budget", "exponential backoff with jitter"
@@ -93,8 +93,22 @@ def restarts_balancer(run):
     )
 
 
+def owners(run):
+    """Return the numbers of the backends among which a run's last requests divided all the keys."""
+    return sorted({int(send.dst[1:]) for send in events(run, "send", "Forward")[-KEY_COUNT:]})
+
+
 def spans(width):
-    return lambda run: (first := used(run, end=JOIN_AT)) and len(first) == 3 and width(first[-1] - first[0])
+    return lambda run: len(numbers := owners(run)) > 1 and width(numbers[-1] - numbers[0] + 1, len(numbers))
+
+
+def returns_often(run):
+    """Return whether one of eight backends answers again after each of four silences in which it was dead."""
+    returns, ponged = Counter(), {}
+    for pong in events(run, "deliver", "Pong"):
+        returns[pong.src] += pong.at - ponged.get(pong.src, 0.0) > 5 * run.settings["PERIOD"]
+        ponged[pong.src] = pong.at
+    return len(returns) == 8 and max(returns.values()) >= 4
 
 
 COUNT, IDS, KEYS = "between one and eight backends", "The id is an integer that no other request has", "is any string"
@@ -119,13 +133,14 @@ EVERY_TASK = [
     ("It may also be down from the beginning", "a late start", lambda run: any(not e.at for e in events(run, "crash"))),
     (NETWORK, "a repeated Result", has_repeated_result),
     (NETWORK, "a Result after its timeout", has_late_result),
-    ("A Result therefore may count as a sign of life", "a Result without Pongs", RESULT_WITHOUT_PONGS.is_reached),
+    (NETWORK, "a Result without Pongs", RESULT_WITHOUT_PONGS.is_reached),
     ("even if its backend dies in the meantime", "a recovery during an attempt", RECOVERY_WITH_LOAD.is_reached),
+    (COUNT, "one of 8 backends returns four times", returns_often),
 ]
 
 ATTEMPTS, TOKENS = "1 to 6, including the first attempt", "from 1 to 10 and from RETRY_COST to 301"
 WAITS = "0.1 to 1 times TIMEOUT, and 1 to 16 times BACKOFF"
-SHARES = "while three of eight backends are up, starts a fourth"
+SHARES = "Whichever backends are healthy"
 ONE_TASK = [
     (ATTEMPTS, "a timeout of the only attempt", [BUDGET], both(has("MAX_ATTEMPTS", 1), times_out)),
     (ATTEMPTS, "six attempts", [BUDGET, BACKOFF], lambda run: 6 in attempts(run).values()),
@@ -150,13 +165,13 @@ ONE_TASK = [
         for ratio, enough in ((1, lambda run: 6 in attempts(run).values()), (16, draws_many_last_waits))
     ),
     (
-        "40 requests arrive per second for 3 s",
+        "while one of four backends is slow",
         "120 requests",
         ["tail latency", *TASKS["LeastLoaded"]],
         lambda run: len(run.history) == 120,
     ),
     (
-        "Then both stall for 3 s",
+        "The check also tests recovery from a retry storm",
         "a stall",
         ["recovery from a retry storm", BUDGET, BACKOFF],
         lambda run: run.settings.get("stall") == (1, 4),
@@ -167,9 +182,11 @@ ONE_TASK = [
         [DISRUPTION],
         lambda run: len(run.classes) == 9 and restarts_balancer(run),
     ),
-    *((SHARES, f"the share of n{n}", [BALANCE], lambda run, n=n: n in used(run)) for n in range(2, 10)),
-    (SHARES, "three consecutive backends", [BALANCE], spans(lambda width: width == 2)),
-    (SHARES, "three scattered backends", [BALANCE], spans(lambda width: width > 2)),
+    *((SHARES, f"the share of n{n}", [BALANCE], lambda run, n=n: n in owners(run)) for n in range(2, 10)),
+    *((SHARES, f"the shares of {h} backends", [BALANCE], lambda run, h=h: len(owners(run)) == h) for h in range(2, 9)),
+    (SHARES, "three consecutive backends", [BALANCE], spans(lambda width, count: width == count == 3)),
+    (SHARES, "scattered backends", [BALANCE], spans(lambda width, count: width > count)),
+    (SHARES, "shares after repeated outages", [BALANCE], returns_often),
 ]
 
 bug = partial(listed, "lab04", alone=True)
@@ -201,7 +218,4 @@ BUGS = {
 CELLS = [(quote, f"{task}: {situation}", TASKS[task], test) for task in TASKS for quote, situation, test in EVERY_TASK]
 CLAIMS = [Claim(*cell, bug=BUGS.get(cell[1])) for cell in (*CELLS, *ONE_TASK)]
 
-UNTESTED = dict.fromkeys(
-    ("gaps of up to 1.5 periods", "A timeout may be up to 1.5 periods late"),
-    "This limits the solution, and applies to every trial.",
-) | dict.fromkeys(("retries add at most 10%", "n grows from 3 to 4"), "This is an example.")
+UNTESTED = dict.fromkeys(("retries add at most 10%", "n grows from 3 to 4"), "This is an example.")
