@@ -302,14 +302,9 @@ check("lab05", VectorClock, relation, seed=seed, size=size)
 # | `Stamped` | A log entry. It has the fields `event` (a name such as `"n2.5"`), `node`, `time` (the Lamport timestamp), `wall` (the node's wall-clock time in seconds) and `text`. |
 #
 # Write `total_order`, which returns a list of the same entries, sorted so that every cause comes before its effects.
-# Any two nodes must agree on the order of the events that they both know.
+# Any two nodes must agree on the order of the events that they both know. The log may be empty.
 #
 # <!-- steps of total_order -->
-#
-# <details><summary>Exact rules</summary>
-#
-# The log may be empty, and you may sort it in place.
-# </details>
 
 
 # %% nbgrader={"grade": false, "grade_id": "order", "locked": false, "schema_version": 3, "solution": true, "task": false}

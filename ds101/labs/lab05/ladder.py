@@ -259,6 +259,12 @@ def _await_delayed_posts(example: Example, longest_delay: float) -> None:
     example.world.wait(3 * longest_delay + SETTLE)  # Reordering a message can triple its delay.
 
 
+def _await_screen(example: Example, node: str, count: int, longest_delay: float) -> None:
+    """Wait if a node has fewer than `count` posts. A solution may route them through n3, or wait until n3 has them."""
+    if len(deliveries_at(example.world.trace, node)) < count:
+        _await_delayed_posts(example, longest_delay)
+
+
 def _expect_screen(example: Example, node: str, *posts: tuple[str, str]) -> None:
     screen = list(map(tuple, example.world.call(node, Look()).screen))
     example.note(f"{node}'s screen shows {screen}.")
@@ -345,6 +351,7 @@ def holds_answer_back(example: Example) -> None:
     A post also has to wait if its vector counts a post by any other node that you have not delivered yet.
     """
     question = _post(example, "n1", "Shall I pay?", delay=DELAY)
+    _await_screen(example, "n2", 1, DELAY)
     _expect_screen(example, "n2", question)
     answer = _post(example, "n2", "Yes, pay it")
     _await_delayed_posts(example, DELAY)
@@ -359,8 +366,11 @@ def releases_chain(example: Example) -> None:
     """
     for author in ("n1", "n2"):
         example.begin()
-        first = _post(example, "n1", "One", delay=4 * DELAY)
-        posts = [first, _post(example, author, "Two", delay=DELAY), _post(example, "n1", "Three")]
+        posts = [_post(example, "n1", "One", delay=4 * DELAY)]
+        _await_screen(example, author, 1, 4 * DELAY)
+        posts.append(_post(example, author, "Two", delay=DELAY))
+        _await_screen(example, "n1", 2, DELAY)
+        posts.append(_post(example, "n1", "Three"))
         example.note("The three posts reach n3 in reverse order.")
         _await_delayed_posts(example, 4 * DELAY)
         _expect_screen(example, "n3", *posts)

@@ -28,6 +28,7 @@ from ds101.labs.lab05.harness import (
     Write,
     changes_earlier_vectors,
 )
+from ds101.labs.lab05.ladder import BROADCAST_LADDER
 from ds101.labs.lab05.properties import (
     agreement_on_order,
     causal_delivery,
@@ -41,6 +42,8 @@ from ds101.labs.lab05.properties import (
     send_before_receive,
 )
 from ds101.labs.lab05.scenarios import backlogs, chats
+from ds101.labs.ladders.climb import climb
+from ds101.labs.specification import find_lab
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import TypeRegistry
 from ds101.trace import Event, Trace
@@ -52,6 +55,21 @@ HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIV
 
 
 # Unusual solutions
+
+
+def test_the_steps_accept_a_chat_that_routes_every_post_through_one_node() -> None:
+    class ThroughHub(CausalBroadcast):
+        def say(self, text: str) -> None:
+            for peer in self.peers if self.id == "n3" else ["n3"]:
+                self.send(peer, Post(self.id, text, dict(self.shown)))
+            self.show(self.id, text)
+
+        def hear(self, post: Post, sender: str) -> None:
+            if self.id == "n3":
+                self.broadcast(post)
+            super().hear(post, sender)
+
+    assert climb(find_lab("lab05"), BROADCAST_LADDER, {"CausalBroadcast": ThroughHub}).is_complete
 
 
 @pytest.mark.slow
