@@ -111,17 +111,12 @@ from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingReq
 #
 # <details><summary>Exact rules</summary>
 #
-# The checks allow up to 1.5 rounds before the first heartbeat and between two heartbeats, and an average of up to two
-# messages per round to each peer, taken over all the time that the sender is running.
+# A peer's *silence* is the time since any heartbeat from it last arrived, or since your own start if none has.
 #
-# A peer's *silence* is the time since any heartbeat from it last arrived, even an old one, or since your own start if
-# none has arrived yet. It keeps growing while you are paused, so you may suspect a peer as soon as you resume, although
-# you do not have to.
+# - *Completeness.* Suspect a peer once its silence reaches `TIMEOUT`, and until its next heartbeat arrives.
+# - *Accuracy.* Never start to suspect a peer whose silence is shorter than `TIMEOUT`.
 #
-# - *Completeness.* Suspect a peer once its silence reaches `TIMEOUT`, at most two rounds late. Keep suspecting it until
-#   its next heartbeat arrives.
-# - *Accuracy.* Never start to suspect a peer whose silence is shorter than `TIMEOUT`. When a heartbeat arrives from a
-#   suspected peer, trust it again, at most two rounds later.
+# A verdict may be up to two rounds late. Send each peer at most two messages per round, even during faults.
 # </details>
 
 
@@ -256,21 +251,14 @@ operate("lab03", FixedDetector)
 #
 # <details><summary>Exact rules</summary>
 #
-# The rules of Task 1 still apply, with two changes:
+# The rules of Task 1 still apply, except for the length of the timeout:
 #
-# - *Eventual accuracy.* After *k* false suspicions of a peer, wait for a silence of at least `TIMEOUT + k * PERIOD`
-#   before you suspect it again. Every suspicion that ends with a heartbeat counts as false, even if the peer really
-#   crashed and restarted, because you cannot tell the difference. The timeout has no upper limit. The checks may miss
-#   a very slow decline, or a limit above 150 rounds (30 if you count rounds instead of seconds).
-# - *Bounded detection time.* Suspect a peer when its silence reaches `TIMEOUT` plus three times *that peer's* longest
-#   earlier silence, or sooner. You may again be two rounds late. The longest earlier silence is zero until the peer's
-#   first heartbeat arrives. That heartbeat ends the first silence, which began at your own start and not at time zero.
-#   After your own restart, both the longest earlier silence and *k* are zero again.
+# - *Eventual accuracy.* After *k* false suspicions of a peer, its timeout is at least `TIMEOUT + k * PERIOD`, however
+#   large *k* becomes. Every suspicion that ends with a heartbeat counts as false.
+# - *Bounded detection time.* A peer's timeout is at most `TIMEOUT` plus three times its longest earlier silence since
+#   your own start.
 #
-# Doubling a peer's timeout once for each false suspicion satisfies both rules, and so does adding `PERIOD` to it, as in
-# Chandra and Toueg's detector. Doubling makes fewer mistakes before the timeout is long enough, but that is not graded.
-# The rules exclude a timeout that returns to its initial value, and therefore also a detector that estimates it from
-# recent arrivals, such as phi accrual.
+# Doubling the timeout after each false suspicion satisfies both rules.
 # </details>
 
 
@@ -357,39 +345,14 @@ check("lab03", AdaptiveDetector, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# A `Prober` runs one probe per round, beginning within one round of its start. A probe has four phases:
-#
-# 1. Choose the next *target* and a probe number that you have not used since your latest start, and send the target a
-#    `Ping` with your own name as `origin`. Go through all peers in turn, including suspected ones. A random order is
-#    optional: any order passes the checks, and you may shuffle it after each pass.
-# 2. If the probe has no `Ack` after `PERIOD / 3`, and only then, send a `PingRequest` to `HELPERS` different peers other
-#    than the target, or to all of them if there are fewer. Suspected peers count too. Each of these *helpers* pings the
-#    target, with you as the `origin` and with your probe number.
-# 3. A node answers every `Ping` with an `Ack` to its *sender*. A helper passes that `Ack` on to the `origin`, however
-#    late it is. It may forward the `Ack` unchanged or replace the `news` with its own.
-# 4. When the round ends, call `self.conclude(target, answered)`, which sets the verdict. Only an `Ack` for the current
-#    probe counts as an answer, whether it came directly or through a helper. You may trust the target as soon as that
-#    `Ack` arrives, but nothing else changes a verdict.
-#
-# The checks follow these phases in each probe, and allow each timer to be off by a twentieth of a round. This rules out
-# jittered rounds, a grace period before a suspicion, and timeouts that adapt to a node's own health, as in Lifeguard. A
-# node answers, helps and forwards in the handler that receives the message, whatever its verdicts are. After a pause,
-# an overdue `AckTimeout` and an overdue `Round` may fire one right after the other. The probe then fails before its
-# helpers can answer, which the checks accept. They also accept an exact copy of a message that you have sent since your
-# latest start, although it counts toward the limits on messages.
-#
-# With *n* nodes, the checks are:
-#
-# - *Probe completeness.* You ping each peer at least once in any 2*n* rounds. Once a peer has been down for 2*n* + 2
-#   rounds, you suspect it until it is back, even if copies of old messages arrive. Messages from before your own
-#   restart are not used to test this, so probe numbers may start over.
-# - *Indirect probes.* You never start to suspect a peer that was *reachable* for the whole probe, while you were
-#   running. A probe may therefore fail if you pause or the target restarts during it. You trust a peer that has been
-#   reachable for 2*n* + 2 rounds. A peer is reachable if it is running and either the direct link is healthy or every
-#   possible choice of helpers includes one that is running and has healthy links to both of you.
-# - *Message complexity.* A probe has at most `HELPERS` helpers. Averaged over all *n* nodes, a node sends at most 3
-#   messages per round from the start of a run to its first fault, and at most 3 + 4 × `HELPERS` over the whole run.
-#   Neither limit depends on *n*, and neither applies to a run with copies of old messages.
+# - *Probes.* Begin a probe every `PERIOD` seconds, each with a number that you have not used since your latest start.
+#   Go through all peers in turn, in any order.
+# - *Helpers.* Ask `HELPERS` different peers other than the target, or all of them if there are fewer.
+# - *Answers.* Answer a `Ping`'s sender, help, and pass on an `Ack` at once, even for a late message. Treat suspected
+#   peers like all others.
+# - *Verdicts.* Only the outcome of your current probe changes a verdict, so ignore an `Ack` for an earlier one.
+# - *Message complexity.* Over any 20 rounds, the average running node sends at most 3 messages per round, or
+#   3 + 4 × `HELPERS` during faults.
 # </details>
 
 
@@ -504,7 +467,7 @@ check("lab03", Prober, seed=seed, size=size)
 # increase. Every node keeps a table, a dict that maps each node, including itself, to a tuple
 # `(incarnation, suspected)`. The newer of two entries has the higher incarnation number, and at equal numbers, the
 # suspicion is newer. When a node hears that it is suspected, it picks a higher number, which is called a
-# **refutation**.
+# **refutation**. The nodes then *converge*: soon after the faults end, they all suspect exactly the nodes that are down.
 #
 # In this example, n3 refutes a false suspicion:
 #
@@ -520,27 +483,15 @@ check("lab03", Prober, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# After a start or restart, all entries are `(0, False)`.
+# Task 3's rules still apply, except that your verdicts now follow your table. After a start or restart, all entries are
+# `(0, False)`.
 #
-# - *Dissemination.* The `news` of each `Ping` and `Ack` that you create is your whole table. From the news of every
-#   `Ping` and `Ack` that you receive, keep the newer entry for each peer. A failed probe marks the target as suspected,
-#   with the incarnation number that your table has for it when the round ends. A successful probe changes nothing by
-#   itself, since only a refutation ends a suspicion. Whenever a peer's entry changes, call `suspect` or `trust` in the
-#   same handler.
-# - *Refutation.* Your own entry is never marked as suspected, and its number never decreases, except in a restart. It
-#   must be higher than the number of every suspicion about yourself that you have received since your latest start.
-#   This is also how a restarted node, which has forgotten its number, is accepted again.
-# - *Convergence.* Once all links have been healthy, no copy of an old message has arrived, and no node has gone down or
-#   come back for 4*n* + 4 rounds, every running node suspects exactly the nodes that are down. Until then, an old
-#   refutation may make you trust a crashed node again, which the next failed probe corrects.
-# - *Probing with news.* Phases 1 to 3 of a probe and the message limits of Task 3 still apply, and you still ping each
-#   peer in any 2*n* rounds. You start to suspect a peer only when your probe of it fails or you receive that suspicion
-#   as news. As in Task 3, a probe must not fail if its target was reachable for the whole probe, while you were
-#   running.
-#
-# The full SWIM protocol sends only recent changes and eventually removes dead nodes, but this task allows neither. To
-# spread an entry sooner, you may send a message of your own with a `news` field of the same type, which may hold just
-# that entry. It counts toward the message limits.
+# - *Dissemination.* Your `news` is your whole table. Learn only from the `news` field of messages, and keep the newer
+#   entry for each peer. Whenever an entry changes, call `suspect` or `trust` at once.
+# - *Failed probes.* A failed probe marks the target's current entry as suspected. A successful probe changes nothing,
+#   because only a refutation ends a suspicion.
+# - *Refutation.* Never mark your own entry as suspected or lower its number. Keep that number higher than that of every
+#   suspicion about yourself that you have received since your latest start.
 # </details>
 
 

@@ -85,6 +85,16 @@ def _expect_suspicion(
     example.require(shortest - SLACK <= silence <= deadline + SLACK, message, about=about)
 
 
+def _expect_fractional_timeouts(example: Example, part: str, growth: float = 0.0) -> None:
+    """Send a heartbeat late in a round. The timeout may then grow by this multiple of the first silence."""
+    silence = 1.8 * PERIOD
+    for timeout in (3.9 * PERIOD, 3.4 * PERIOD):  # A count of rounds can be rounded down or to the nearest number.
+        example.begin(_among(part, TIMEOUT=timeout))
+        example.wait(silence)
+        example.send("n2", "n1", Heartbeat())
+        _expect_suspicion(example, "n2", timeout, timeout + growth * silence, setting=timeout)
+
+
 def _revive_briefly(example: Example, peer: str) -> None:
     example.world.restart(peer)
     example.note(f"{peer} restarts at {example.world.now:.1f} s, and sends a heartbeat.")
@@ -131,7 +141,8 @@ def measures_from_heartbeat(example: Example) -> None:
     """Measure the silence from the latest heartbeat.
 
     Whenever a `Heartbeat` arrives, set its sender's `Silence` timer again, which replaces the pending one.
-    The timer then fires only after a full silence, so its handler needs no condition.
+    The timer then fires only after a full silence, so its handler needs no condition. If you count rounds instead,
+    remember that a heartbeat can arrive at any point of a round, and that `TIMEOUT` need not be a whole number of them.
     """
     timeout = 1.5 * TIMEOUT
     example.begin(_among("FixedDetector", BeatingPeer, TIMEOUT=timeout))
@@ -142,6 +153,7 @@ def measures_from_heartbeat(example: Example) -> None:
     for suspicion in _logged(example, SUSPECTS + "n3"):
         heard = last_concerning(example.world.trace, "n1", "n3", suspicion.at - ROUND_TRIP)
         example.fail("n1 also suspected n3, whose heartbeats all arrived.", about=[suspicion, heard])
+    _expect_fractional_timeouts(example, "FixedDetector")
 
 
 @FIXED_LADDER.step
@@ -169,6 +181,8 @@ def begins_with_timeout(example: Example) -> None:
     """
     example.begin(_among("AdaptiveDetector"))
     _expect_suspicion(example, "n2")
+    # If this fails because of an inherited bug, the card shows the step of Task 1 instead.
+    _expect_fractional_timeouts(example, "AdaptiveDetector", growth=3)
 
 
 @ADAPTIVE_LADDER.step

@@ -113,6 +113,10 @@ RECOVERY_DETECTED = Requirement(
 )
 
 
+def _probes_without_news(run: Run) -> ProbeModel:
+    return ProbeModel(run.analysis(Timeline))
+
+
 @property_of(
     "lab03",
     points=2,
@@ -128,7 +132,7 @@ def probe_completeness(run: Run) -> CheckResult:
     down for 2n + 2 rounds, for as long as the peer stays down. It begins one probe per round with a new number,
     suspects the target if that probe gets no Ack, and trusts it again only after a probe that gets one.
     """
-    line, exercised = Timeline(run), False
+    line, exercised = run.analysis(Timeline), False
     if not line.is_real and (failure := line.neglect("Ping", 2 * len(line.nodes))) is not None:
         return failure
     rounds = probe_rounds(len(line.nodes))
@@ -136,9 +140,11 @@ def probe_completeness(run: Run) -> CheckResult:
         for outage, span in ((outage, span) for outage in line.outages(peer) for span in line.up[node]):
             begin = max(outage.begin, span.begin)
             end = min(outage.end, span.end) - line.margin / 10
+            if line.restarted.get(node, end) < end:
+                # It may reuse the number of a probe whose Ack is still in a faulty network.
+                begin = line.healed_at(begin, end)
             deadline = begin + rounds * line.period + line.margin
-            # A node that has restarted may reuse the number of a probe whose Ack is still in the network.
-            if deadline > end or (line.restarted.get(node, end) < end and any(line.active_faults(begin, end))):
+            if deadline > end:
                 continue
             if (at := line.first(node, peer, False, deadline, end)) is not None:
                 text = f"{peer} had been down since {outage.begin:.2f} s, but {node} trusted it at {at:.2f} s."
@@ -146,7 +152,7 @@ def probe_completeness(run: Run) -> CheckResult:
                 about = [last_concerning(run.trace, node, peer, at)] if is_change else line.conclusion(node, peer, at)
                 return line.failure(CRASH_DETECTED, text, at - (len(line.nodes) + 1) * line.period, at, *about)
             exercised |= line.first(node, peer, False, begin, begin) is not None and begin > 2 * line.period
-    model = ProbeModel(line)
+    model = run.analysis(_probes_without_news)
     for failure in chain(model.schedule(), model.conclusions(answered=False), model.baseless_verdicts(suspected=False)):
         return failure
     answered = any(send.type == "Ack" for send in line.sends)
@@ -168,7 +174,7 @@ def probe_accuracy(run: Run) -> CheckResult:
     been reachable for 2n + 2 rounds. It asks helpers on time, answers and relays every probe, trusts a target that
     has answered, and suspects only a target that has not.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     if (failure := false_suspicion(line)) is not None:
         return failure
     rounds = probe_rounds(len(line.nodes))
@@ -180,7 +186,7 @@ def probe_accuracy(run: Run) -> CheckResult:
                 text = f"At {end:.2f} s, {node} still suspected {peer}, which had been reachable for {rounds} rounds."
                 about = line.conclusion(node, peer, end)
                 return line.failure(RECOVERY_DETECTED, text, end - len(line.nodes) * line.period, end, *about)
-    model = ProbeModel(line)
+    model = run.analysis(_probes_without_news)
     verdicts = chain(model.conclusions(answered=True), model.baseless_verdicts(suspected=True))
     for failure in chain(model.replies(), model.missing_help(), verdicts):
         return failure
@@ -198,13 +204,13 @@ def probe_accuracy(run: Run) -> CheckResult:
     trace_filter=without_timers,
 )
 def message_complexity(run: Run) -> CheckResult:
-    """A probe has at most HELPERS helpers, and asks none once it has an Ack. On average, a node sends at most 3
-    messages per round until the first fault, and at most 3 + 4 * HELPERS overall, whatever the size of the cluster.
+    """A probe has at most HELPERS helpers, and asks none once it has an Ack. Over any 20 rounds, the average running
+    node sends at most 3 messages per round without faults, and at most 3 + 4 * HELPERS with them.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     if (failure := excess_messages(line)) is not None:
         return failure
-    for failure in ProbeModel(line).needless_help():
+    for failure in run.analysis(_probes_without_news).needless_help():
         return failure
     return holds() if has_relayed_ack(line) else inconclusive(NO_INDIRECT_PROBE)
 
@@ -245,7 +251,7 @@ def dissemination(run: Run) -> CheckResult:
     """A node sends the newest entry that it has seen for each peer, never invents a peer's incarnation number, and
     suspects exactly the peers that its table marks as suspected.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     return next(wrong_peer_entries(line), _if_refuted(line))
 
 
@@ -263,7 +269,7 @@ def refutation(run: Run) -> CheckResult:
     """A node's entry for itself is never marked as suspected, never goes back except in a restart, and is newer than
     every suspicion about itself that it has received.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     return next(wrong_own_entries(line), _if_refuted(line))
 
 
@@ -281,7 +287,7 @@ def convergence(run: Run) -> CheckResult:
     """Once the network has been healthy and no node has stopped or started for 4n + 4 rounds, every running node
     suspects exactly the nodes that are down.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     rounds = 2 * probe_rounds(len(line.nodes))
     begin = line.end - rounds * line.period - line.margin
     if begin < run.last_fault_at or any(line.active_faults(begin, line.end)):
@@ -315,7 +321,7 @@ def probing(run: Run) -> CheckResult:
     """A node follows the steps and the message limits of Task 3. It suspects the target of each failed probe, and
     starts to suspect any other peer only when it receives that suspicion as news.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     failures = (line.neglect("Ping", 2 * len(line.nodes)), false_suspicion(line), excess_messages(line))
     model = ProbeModel(line, has_news=True)
     steps = chain(model.schedule(), model.replies(), model.missing_help(), model.needless_help())
@@ -365,7 +371,7 @@ def _find_grace_period(run: Run) -> Sighting | None:
 
     A node that takes some other `Ack` for the answer is late too, so a probe counts only if there was no such `Ack`.
     """
-    line = Timeline(run)
+    line = run.analysis(Timeline)
     tolerance = TOLERANCE * line.period
     acks = [event for event in run.trace if (event.kind, event.type) == ("deliver", "Ack")]
     ends = {first.id: last.at for first, last in _rounds(run)}

@@ -8,7 +8,7 @@ from ds101.event_pairs import messages
 from ds101.labs.lab03.analysis.checks import _gaps
 from ds101.labs.lab03.analysis.timeline import Timeline, news_of
 from ds101.trials.faults.fault_timeline import longest_delay
-from ds101.world.faults import Link, Partition
+from ds101.world.faults import Link, Partition, StaleLink, TimedLink
 from handouts import Claim
 
 TASKS = {
@@ -90,6 +90,22 @@ def is_suspected_in_later_incarnation_after_restart(line):
     return any(number and suspected for number, suspected in (news_of(event)[event.node] for event in after_restart))
 
 
+def is_copying(fault):
+    return isinstance(fault, StaleLink | TimedLink)
+
+
+def has_lasting_outage(line):
+    lasting = [
+        node for node in line.nodes if any(span.end - span.begin > 20 * line.period for span in line.outages(node))
+    ]
+    return line.run.settings["HELPERS"] == 1 and len(lasting) == 6
+
+
+def has_simultaneous_restarts(run):
+    times = [event.at for event in run.trace if event.kind == "restart"]
+    return len(set(times)) < len(times)
+
+
 def of_twelve(condition):
     return on_timeline(lambda line: len(line.nodes) == 12 and condition(line))
 
@@ -97,7 +113,7 @@ def of_twelve(condition):
 NODES, LINKS = "2 to 12 nodes", "A faulty link may lose, delay or reorder messages, in one or both directions"
 PERIOD, TIMEOUT = "PERIOD is 0.05 to 2 seconds", "TIMEOUT is 3 to 8 times PERIOD"
 HELPERS, DOWN = "The checks vary it from 1 to 3", "A node is down while it is crashed or paused"
-CAP = "The timeout has no upper limit"
+CAP, COST = "however large k becomes", "at most 3 messages per round, or 3 + 4 × HELPERS during faults"
 LARGEST = {"PERIOD": 2.0, "TIMEOUT": 16.0, "HELPERS": 3}
 
 SITUATIONS = [
@@ -115,7 +131,7 @@ SITUATIONS = [
     (LINKS, "lost messages", TASKS, has_fault(lambda fault: isinstance(fault, Link) and fault.loss)),
     (LINKS, "delayed messages", TASKS, has_fault(longest_delay)),
     (LINKS, "reordered messages", TASKS, has_fault(lambda fault: isinstance(fault, Link) and fault.reorder)),
-    ("a copy of an old message may arrive again", "old copies", TASKS, on_timeline(lambda line: line.has_copies)),
+    ("a copy of an old message may arrive again", "old copies", TASKS, has_fault(is_copying)),
     (
         "A healthy link delivers every message within a tenth of a round",
         "healthy links that take almost that long",
@@ -125,23 +141,25 @@ SITUATIONS = [
     (CAP, "a limit of 150 rounds is too low", ["AdaptiveDetector"], outgrows(150, is_watched=False)),
     (CAP, "a limit of 30 counted rounds is too low", ["AdaptiveDetector"], outgrows(30, is_watched=True)),
     (
-        "After your own restart, both the longest earlier silence and k are zero again",
+        "Every timeout begins at TIMEOUT after a start or restart",
         "a restart after a false suspicion",
         ["AdaptiveDetector"],
         on_timeline(restarts_after_false_suspicion),
     ),
     (
-        "This is also how a restarted node, which has forgotten its number, is accepted again",
+        "every suspicion about yourself that you have received since your latest start",
         "a restarted node hears a suspicion of a later incarnation",
         ["Swim"],
         on_timeline(is_suspected_in_later_incarnation_after_restart),
     ),
     (
-        "at most 3 messages per round from the start of a run to its first fault, and at most 3 + 4 × HELPERS",
-        "12 nodes run for 2n rounds before the first fault, without copies",
+        COST,
+        "12 nodes run for 20 rounds before the first fault",
         PROBES,
-        of_twelve(lambda line: line.run.faults.undisturbed(0, 24 * line.period) and not line.has_copies),
+        of_twelve(lambda line: line.run.faults.undisturbed(0, 20 * line.period)),
     ),
+    (COST, "half of 12 nodes are down for 20 rounds, with one helper", PROBES, of_twelve(has_lasting_outage)),
+    (DOWN, "two nodes restart at the same instant", TASKS, has_simultaneous_restarts),
 ]
 
 bug = partial(listed, "lab03", alone=True)
@@ -193,11 +211,5 @@ CLAIMS = [Claim(*cell, bug=BUGS.get(cell[1])) for cell in CELLS]
 CLAIMS.append(Claim(NODES, "Prober: 2 nodes", ["probe completeness"], lambda run: len(run.classes) == 2))
 
 UNTESTED = dict.fromkeys(
-    (
-        "up to 1.5 rounds before the first heartbeat",
-        "up to two messages per round",
-        "at most two rounds late",
-        "at most two rounds later",
-    ),
-    "This limits the solution, and applies to every trial.",
-) | {"Phases 1 to 3": "These are the phases of a probe."}
+    ("up to two rounds late", "at most two messages per round"), "This limits the solution, and applies to every trial."
+)

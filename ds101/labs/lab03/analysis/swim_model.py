@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
+from math import inf
 
 from ds101.checks.result import CheckResult, Requirement
 from ds101.event import Event
@@ -41,6 +42,7 @@ class Life:
     """The probes and the changes of verdict of one node, from a start or restart to the next."""
 
     start: Event
+    next_start_at: Seconds = inf
     round_timers: set[str] = field(default_factory=lambda: {"Round"})  # The types of the timers that begin its probes.
     probes: list[Probe] = field(default_factory=list)
     changes: list[tuple[Event, list[Probe]]] = field(default_factory=list)  # Each with the two latest probes.
@@ -67,12 +69,16 @@ class ProbeModel:
         self._began: dict[str | None, Seconds] = {}  # When the origin sent the message that led to each event.
         if line.is_real:
             return
+        current: dict[str, Life] = {}
         for handler in line.handlers:
-            if handler[0].kind in STARTS:
-                self._lives.append(Life(handler[0]))
-            life = next(life for life in reversed(self._lives) if life.start.node == handler[0].node)
+            trigger = handler[0]
+            if trigger.kind in STARTS:
+                if trigger.node in current:
+                    current[trigger.node].next_start_at = trigger.at
+                current[trigger.node] = Life(trigger)
+                self._lives.append(current[trigger.node])
             for event in handler:
-                self._record(life, event, handler)
+                self._record(current[trigger.node], event, handler)
 
     def _begins_probe(self, life: Life, ping: Event, handler: list[Event]) -> bool:
         """Return whether a node's own Ping begins a probe. A copy does so only if it takes the place of a new Ping."""
@@ -108,9 +114,12 @@ class ProbeModel:
 
     def _undisturbed(self) -> Iterator[Probe]:
         """Yield the probes that have a clear outcome and whose origin was running for the whole round."""
-        for probe in (probe for life in self._lives for probe in life.probes if not probe.is_unclear):
-            if self._line.is_up(probe.ping.src, probe.ping.at, probe.ping.at + self._line.period + self._slack):
-                yield probe
+        for life in self._lives:
+            for probe in (probe for probe in life.probes if not probe.is_unclear):
+                end = probe.ping.at + self._line.period + self._slack
+                # The spans alone would miss a crash and a restart at the instant of the Ping.
+                if end < life.next_start_at and self._line.is_up(probe.ping.src, probe.ping.at, end):
+                    yield probe
 
     def first_failures(self) -> Iterator[Probe]:
         """Yield each probe without an Ack whose target had answered its origin's previous probe, if there was one."""
@@ -342,15 +351,17 @@ def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
     verdicts: dict[str, dict[str, bool]] = {}
     sources: dict[tuple[str, str], Event] = {}  # The event that last changed a node's entry for a peer.
     for cause, *effects in line.handlers:
-        node, has_news = cause.node, cause.kind == "deliver" and news_of(cause) is not None
+        node = cause.node
+        received = news_of(cause) if cause.kind == "deliver" else None
+        has_news = received is not None
         if cause.kind in STARTS:
             tables[node] = {peer: INITIAL for peer in line.nodes if peer != node}
             verdicts[node] = dict.fromkeys(tables[node], False)
             sources |= {(node, peer): cause for peer in tables[node]}
         before = tables[node]
-        after = tables[node] = (
-            {p: max(old, _entry(cause, p)) for p, old in before.items()} if has_news else dict(before)
-        )
+        after = tables[node] = dict(before)
+        if received:
+            after |= {peer: max(old, tuple(received.get(peer, INITIAL))) for peer, old in before.items()}
         for peer, suspected in filter(None, map(verdict_of, effects)):
             verdicts[node][peer] = suspected
             if suspected and not has_news and peer in after:
@@ -358,9 +369,10 @@ def wrong_peer_entries(line: Timeline) -> Iterator[CheckResult]:
         if after != before:
             sources |= {(node, peer): cause for peer in after if after[peer] != before[peer]}
         for send in _own_tables(line, cause, effects):
+            sent = send.body["news"]
             for peer, entry in after.items():
                 # A handler may send before it changes its table.
-                if _has_entry(send, peer) and _entry(send, peer) not in (entry, before[peer]):
+                if tuple(sent.get(peer, INITIAL)) not in (entry, before[peer]) and _has_entry(send, peer):
                     problem = f"but its news and verdicts so far give {entry}"
                     yield _failure(NEWEST_ENTRY, line, send, peer, problem, sources[node, peer])
         for peer, entry in after.items():

@@ -16,7 +16,7 @@ from ds101.trace import Trace
 from ds101.trials import Run
 from ds101.trials.faults.fault_timeline import LinkFault, Span, can_lose, fault_of, longest_delay
 from ds101.units import Seconds
-from ds101.world.faults import Link, StaleLink, TimedLink
+from ds101.world.faults import Link
 
 STARTS = ("start", "restart")
 PROBE_TYPES = ("Ping", "Ack")
@@ -74,9 +74,11 @@ class Timeline:
         for event in run.trace:
             self._record(event)
         # Delays add up, and a delayed message holds up later ones even after its fault has ended.
-        self._linger = 3 * sum(longest_delay(fault) for fault, _ in self.links.values())
-        self.has_timed_copies = any(isinstance(fault, TimedLink) for fault, _ in self.links.values())
-        self.has_copies = self.has_timed_copies or any(isinstance(fault, StaleLink) for fault, _ in self.links.values())
+        linger = 3 * sum(longest_delay(fault) for fault, _ in self.links.values())
+        self._effects = [
+            (fault, Span(span.begin, span.end + (linger if longest_delay(fault) else 0.0)))
+            for fault, span in self.links.values()
+        ]
 
     def _record(self, event: Event) -> None:
         node, at = event.node, event.at
@@ -127,9 +129,11 @@ class Timeline:
 
     def active_faults(self, begin: Seconds, end: Seconds) -> Iterator[LinkFault]:
         """Yield the network faults that can affect a message in the interval."""
-        for fault, span in self.links.values():
-            if span.overlaps(begin - (self._linger if longest_delay(fault) else 0.0), end):
-                yield fault
+        return (fault for fault, span in self._effects if span.overlaps(begin, end))
+
+    def healed_at(self, begin: Seconds, end: Seconds) -> Seconds:
+        """Return the time after which no network fault affects the rest of the interval."""
+        return max([begin, *(span.end for _, span in self._effects if span.overlaps(begin, end))])
 
     def is_healthy(self, a: str, b: str, begin: Seconds, end: Seconds) -> bool:
         """Return whether two nodes were running, and their link neither lost nor delayed messages."""
