@@ -129,21 +129,15 @@ from ds101.labs.lab08 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# The check runs the controller without any servers, so it cannot push a configuration to them. Ignore a `Join` by a
-# current member, a `Leave` by a server that is not a member, and a `Leave` by the last server, but still reply to them.
-#
-# Consistent hashing balances the shards only approximately, which is not enough for this task.
-#
-# The check adds and removes servers, repeats requests, and crashes the controller. A request that a crash interrupts
-# may or may not take effect. The check tests three properties:
+# The check runs the controller without any servers, so send only replies. Ignore a `Join` by a current member, a
+# `Leave` by a server that is not a member, and a `Leave` by the last server, but still reply to them.
 #
 # - *Load balance.* Every shard is assigned to a current member, and the shard counts of any two members differ by at
 #   most one. There may be more servers than shards.
 # - *Minimal movement.* When a server joins, shards move only to that server. When a server leaves, only its shards
-#   move. The number of moves is not checked beyond that.
+#   move.
 # - *Configuration numbering.* The number never decreases, and a number always refers to the same assignment, even
-#   after a crash. We suggest adding one whenever the set of servers changes, but that is not graded. A copy of an
-#   earlier reply to the same call does not count, because the network could have duplicated it.
+#   after a crash.
 # </details>
 
 
@@ -278,29 +272,16 @@ check("lab08", Controller, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The check's controller reassigns individual shards in any way it likes, sometimes before the previous migration has
-# finished. It sends a configuration only when asked, so a server may miss some configurations and receive others out of
-# order. Ignore a configuration that is older than one that the server has received since it last started.
+# The check's controller may reassign a shard at any time, even during its migration. Ignore a configuration that is
+# older than one that you have received.
 #
-# A shard can arrive before the configuration that assigns it to its receiver. The receiver may serve it right away,
-# wait for that configuration, or send it on to the owner in the latest configuration that it knows. The check accepts
-# all three. However, the configuration may change again before the receiver sees it, and the shard must still reach its
-# owner.
-#
-# The check tests three properties:
-#
-# - *Per-shard linearizability.* Each request is executed at most once, however often it is retried and wherever its
-#   shard moves. An answered request takes effect at a single instant between its first transmission and its first
-#   reply, and a retry receives the same reply. A read, in which every amount is 0, may instead be executed again.
-# - *Migration completion.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, every shard
-#   is served by its assigned owner, all other servers reply `NotMine` or forward requests to it, and no server is still
-#   sending `InstallShard`.
-# - *Availability during migration.* A server that has learned that it owns a shard, has begun to serve it and still
-#   owns it answers requests for it immediately, even while other shards are migrating or other servers are down. After
-#   a restart, it may first wait for a configuration.
-#
-# Replying `NotMine` is simpler than forwarding, but the choice is not graded. A server that knows that it owns a shard
-# has begun to serve it once it answers a new request for it, even if it asked another server for that answer.
+# - *Per-shard linearizability.* Each request takes effect at most once, between its first transmission and its first
+#   reply. A retry receives the same reply.
+# - *Migration completion.* Within 20 `RETRY_INTERVAL`s, every shard is served by its assigned owner, all other servers
+#   reply `NotMine`, and no server is still sending `InstallShard`.
+# - *Availability during migration.* Once a server serves a shard and knows that it owns it, it answers requests for it
+#   immediately, even while other shards are migrating or other nodes are down. After a restart, it may first wait for
+#   a configuration.
 # </details>
 
 
@@ -446,7 +427,7 @@ check("lab08", ShardServer, seed=seed, size=size)
 #
 # A transfer can involve accounts on several servers, any of which may crash halfway through. Two-phase locking keeps
 # other requests from seeing a partial transfer, and acquiring the locks in ascending order of shard number prevents
-# deadlock. Two-phase commit makes the transfer atomic.
+# deadlock. Two-phase commit makes the transfer atomic. Together, they provide **strict serializability**.
 #
 # We suggest a variant called **linear two-phase commit**, which needs no separate coordinator. The request travels
 # along the chain of its shards. The server of each shard durably locks that shard and forwards the request and the
@@ -495,22 +476,15 @@ check("lab08", ShardServer, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The check tests three properties:
-#
 # - *Conservation of money.* Transfers never create or destroy money, so a read of all accounts always returns the same
 #   total.
 # - *Strict serializability.* Each request is executed atomically and at most once. The replies must match a serial
-#   order in which each request takes effect between its first transmission and its first reply. This real-time
-#   requirement makes it **strict serializability**. A retry receives the same reply, and it is simplest to record reads
-#   too. A read may be executed again, but must not mix new balances with the old ones in a delayed `Lock`.
-# - *Transaction termination.* Within 20 `RETRY_INTERVAL`s of the last fault and the last configuration change, no
-#   transaction is left unfinished, even if its client has given up. A read of all accounts is then answered, and so is
-#   a retry of that read or of any client's latest request. Servers that do not handle a request must still reply
-#   `NotMine`. In linear two-phase commit, a request is handled by the server that has its lowest-numbered shard.
+#   order in which each request takes effect between its first transmission and its first reply. A retry receives the
+#   same reply, even if it is a read.
+# - *Transaction termination.* Within 20 `RETRY_INTERVAL`s, no transaction is left unfinished, even if its client has
+#   given up. From then on, a client that retries its request receives an answer.
 #
-# A server may stay silent while a request waits for a lock, because the client will retry. `Refused` means only that a
-# balance would have become negative. If your protocol aborts a transaction after a conflict or a timeout, as with
-# presumed abort, it must be able to run that request again.
+# A server may stay silent while a request waits for a lock. Reply `Refused` only if a balance would become negative.
 # </details>
 
 

@@ -3,12 +3,11 @@
 from functools import partial
 
 from autograder.mutants import listed
-from autograder.mutants.lab08 import BALANCE, COMPLETION, NUMBERING, TERMINATION
+from autograder.mutants.lab08 import BALANCE, COMPLETION, NUMBERING
 
 mutant = partial(listed, "lab08")
 
 OWNERS = "Configuration(self.number, list(self.owners))"
-REDIRECT = "        else:\n            self.send(client, NotMine())\n"
 
 TARGETED = [
     mutant(
@@ -27,11 +26,5 @@ TARGETED = [
     ),
     mutant(
         "endless handover: acknowledgments are ignored", {"if version == confirmed.version:": "if False:"}, COMPLETION
-    ),
-    mutant("no redirection: a server without the first shard is silent", {REDIRECT: ""}, TERMINATION),
-    mutant(
-        "silent participants: a server that has only later shards of a request is silent",
-        {REDIRECT: REDIRECT.replace("else", "elif not any(self.has(self.shard_of(name)) for name in request.amounts)")},
-        TERMINATION,
     ),
 ]

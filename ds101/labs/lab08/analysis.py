@@ -9,6 +9,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import dropwhile, takewhile
 from math import inf
 from typing import Any, NamedTuple
 
@@ -80,8 +81,8 @@ def is_relayed(trace: Trace, attempt: Operation, owner: str) -> bool:
     """
     if not is_answer(attempt.reply) or (arrival := _arrival_of(trace, attempt)) is None:
         return False
-    for event in trace:
-        if event.kind == "send" and event.at >= arrival.at:
+    for event in _since(trace, arrival):
+        if event.kind == "send":
             if event.src == owner and (event.dst == arrival.src or _is_between_servers(event)):
                 return True
             if event.dst == arrival.src:
@@ -287,6 +288,19 @@ def replies(run: Run, aspect: str) -> Iterator[Reply]:
             previous, states = current, {_State(state.members) for state in consistent or states}
 
 
+def had_time_to_reply(run: Run, request: Event) -> bool:
+    """Return whether the controller ran for a retry interval after a request. A pause only postpones the reply."""
+    running_since = request.at
+    for event in _since(run.trace, request):
+        if event.at > running_since + run.settings["RETRY_INTERVAL"]:
+            return True
+        if event.kind == "crash":
+            break
+        if event.kind in ("pause", "resume"):
+            running_since = event.at if event.kind == "resume" else inf
+    return False
+
+
 def _numbering(_: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
     # Servers may miss configurations and only compare their numbers, so gaps and needless new numbers do no harm.
     if current.number < previous.number:
@@ -323,13 +337,13 @@ def _balance(state: _State, previous: Configuration, current: Configuration) -> 
 
 
 def _movement(state: _State, previous: Configuration, current: Configuration) -> tuple[Requirement, str] | None:
-    for shard, (old, new) in enumerate(zip(previous.owners, current.owners, strict=False)):
-        if not _may_move(old, new, state.changes):
-            return (
-                FEWEST_MOVES,
-                f"Shard {shard} moved from {old} to {new} when {state.describe()}. It should have stayed.",
-            )
-    return None
+    owners = enumerate(zip(previous.owners, current.owners, strict=False))
+    needless = [(shard, old, new) for shard, (old, new) in owners if not _may_move(old, new, state.changes)]
+    if not needless:
+        return None
+    first, *others = (f"{shard} moved from {old} to {new}" for shard, old, new in needless)
+    detail = f"\nThese shards should have stayed too: {', '.join(others)}." if others else ""
+    return FEWEST_MOVES, f"Shard {first} when {state.describe()}. It should have stayed.{detail}"
 
 
 def _may_move(old: str, new: str, changes: Sequence[tuple[str, str]]) -> bool:
@@ -366,6 +380,7 @@ class Demand(NamedTuple):
 class _Server:
     known: int = 0  # The highest configuration number that it has received since it last started.
     ready_at: Seconds = 0.0
+    resumed_at: Seconds = 0.0  # A pause postpones the replies that it owes. This is infinite during one.
     serving: set[int] = field(default_factory=set)
     ever_assigned: set[int] = field(default_factory=set)
     # In a design that pulls shards, a delayed message from a former owner may take a shard away at any time.
@@ -388,6 +403,8 @@ def demands(run: Run) -> Iterator[Demand]:
             yield from model.hand_over(event)
         elif event.kind in ("crash", "pause"):
             model.stop(event)
+        elif event.kind == "resume":
+            model.servers[event.node].resumed_at = event.at
         elif may_pull and event.kind == "deliver" and event.type not in ("InstallShard", "ShardInstalled"):
             model.servers[event.dst].contested |= model.servers[event.src].ever_assigned
 
@@ -457,9 +474,14 @@ class _Model:
             yield Demand(event.src, event.at, shard, event.type, event)
 
     def stop(self, event: Event) -> None:
-        self._pending = {address: entry for address, entry in self._pending.items() if entry[0].dst != event.node}
-        if event.kind == "crash":  # A server does not have to store the configuration.
-            self.servers[event.node].known, self.servers[event.node].ready_at = -1, inf
+        server = self.servers[event.node]
+        if event.kind == "crash":  # A server does not have to store the configuration, or the requests.
+            self._pending = {address: entry for address, entry in self._pending.items() if entry[0].dst != event.node}
+            server.known, server.ready_at, server.resumed_at = -1, inf, 0.0
+        else:
+            server.resumed_at = inf
+            if event.at < server.ready_at:  # Its recovery begins again with the next configuration.
+                server.ready_at = inf
 
     def request(self, event: Event) -> None:
         client, number = event.body["client"], event.body["number"]
@@ -483,10 +505,11 @@ class _Model:
                     self.servers[event.src].serving.add(shard)
 
     def overdue(self, now: Seconds) -> Iterator[Demand]:
-        while self._pending and now > next(iter(self._pending.values()))[0].at + self._grace:
-            arrival, shard, is_demand, _ = self._pending.pop(next(iter(self._pending)))
-            if is_demand and self._must_answer(arrival, shard):
-                yield Demand(arrival.dst, arrival.at, shard, "", arrival)
+        for address, (arrival, shard, is_demand, _) in list(self._pending.items()):
+            if now > max(arrival.at, self.servers[arrival.dst].resumed_at) + self._grace:
+                del self._pending[address]
+                if is_demand and self._must_answer(arrival, shard):
+                    yield Demand(arrival.dst, arrival.at, shard, "", arrival)
 
 
 # The events that a failure names. A server that never received a shard is right to reply NotMine, so its reply is not
@@ -510,11 +533,12 @@ def latest_handover(trace: Trace, shard: int) -> list[Event]:
 
 def departure(trace: Trace, shard: int) -> list[Event]:
     """Return the arrival of the configuration that led to a shard's latest handover, and that handover's first send."""
-    for send in latest_handover(trace, shard)[-1:]:
-        known = [event for event in _arrivals(trace, send.node, "Configuration") if event.at <= send.at]
-        reasons = [event for event in known if _assigns(event, shard, send.dst)]
-        return [*(reasons or known)[-1:], send]
-    return []
+    if not (handover := latest_handover(trace, shard)):
+        return []
+    send = handover[-1]
+    known = _arrivals(takewhile(lambda event: event.id != send.id, trace), send.node, "Configuration")
+    reasons = [event for event in known if _assigns(event, shard, send.dst)]
+    return [*(reasons or known)[-1:], send]
 
 
 def stalled_migration(trace: Trace, shard: int, owner: str) -> list[Event]:
@@ -524,7 +548,7 @@ def stalled_migration(trace: Trace, shard: int, owner: str) -> list[Event]:
     if handover and handover[0].kind == "send":  # It was lost.
         if holder == owner:
             return departure(trace, shard)
-        acknowledgments = [event for event in _arrivals(trace, holder, "ShardInstalled") if event.at >= handover[0].at]
+        acknowledgments = _arrivals(_since(trace, handover[0]), holder, "ShardInstalled")
         return [*acknowledgments[:1], *_last_timeout(trace, holder), *departure(trace, shard)]
     exchanged = {event.type for event in trace if _is_between_servers(event)}
     if holder == owner or (exchanged and "InstallShard" not in exchanged):  # A design may have its own messages.
@@ -570,6 +594,11 @@ def endless_handover(trace: Trace, resend: Event) -> list[Event]:
 
 def _assigns(configuration: Event, shard: int, server: str) -> bool:
     return server in configuration.body.get("owners", ())[shard : shard + 1]
+
+
+def _since(trace: Trace, first: Event) -> Iterator[Event]:
+    """Yield an event and all later ones. Times cannot tell, because a node handles its backlog in one instant."""
+    return dropwhile(lambda event: event.id != first.id, trace)
 
 
 def _arrivals(events: Iterable[Event], node: str, type_name: str) -> list[Event]:

@@ -13,6 +13,7 @@ from ds101.labs.lab08.analysis import (
     departure,
     endless_handover,
     final_audit,
+    had_time_to_reply,
     is_relayed,
     latest_handover,
     replies,
@@ -38,6 +39,7 @@ from ds101.labs.lab08.scenarios import AUDITOR
 from ds101.labs.lab08.stages import CONTROLLER_STAGES, MIGRATION_STAGES, TRANSACTION_STAGES
 from ds101.labs.numbered_requests import requests_in
 from ds101.labs.specification import property_of
+from ds101.labs.stages.analysis.message_cost import itemized
 from ds101.trials import Run
 from ds101.trials.faults.fault_timeline import Span
 from ds101.verdict import Verdict
@@ -110,14 +112,10 @@ def configuration_numbering(run: Run) -> CheckResult:
     """
     answered = {event.dst for event in run.trace if event.kind == "send" and event.type == Configuration.__name__}
     for event in run.trace:
-        if event.kind == "deliver" and event.dst == CONTROLLER and "." in event.src and event.src not in answered:
-            deadline = event.at + run.settings["RETRY_INTERVAL"]
-            if deadline < run.trace[-1].at and run.faults.runs(CONTROLLER, event.at, deadline):
-                return broken(
-                    f"The controller did not reply to a {event.type} with a Configuration.",
-                    rule=ALWAYS_REPLIES,
-                    about=event,
-                )
+        is_request = event.kind == "deliver" and event.dst == CONTROLLER and "." in event.src
+        if is_request and event.src not in answered and had_time_to_reply(run, event):
+            headline = f"The controller did not reply to a {event.type} with a Configuration."
+            return broken(headline, rule=ALWAYS_REPLIES, about=event)
     result = _check_rule(run, "numbering")
     numbers = {reply.number for reply in replies(run, "numbering")}
     return inconclusive(NO_CHANGE) if result.verdict is Verdict.HOLDS and len(numbers) == 1 else result
@@ -132,7 +130,7 @@ OWNER_SERVES = Requirement(
     is_progress=True,
 )
 OTHERS_REDIRECT = Requirement(
-    "Once the migrations have ended, every server but a shard's owner replies NotMine or forwards the request.",
+    "Once the migrations have ended, every server but a shard's owner replies NotMine.",
     "How does this server find out that the shard is assigned elsewhere, even if it missed a configuration? Could a "
     "resent or delayed InstallShard have left two servers with the shard?",
 )
@@ -166,7 +164,6 @@ KEEPS_SERVING = Requirement(
 def linearizability(run: Run) -> CheckResult:
     """Each request is executed at most once, no matter how often it is sent or where its shard has moved. It takes
     effect at a single instant between its first transmission and its first reply, and a retry receives the same reply.
-    A read may instead be executed again.
     """
     return check_linearizable(run, per_shard=True)
 
@@ -184,8 +181,7 @@ def linearizability(run: Run) -> CheckResult:
 )
 def migration_completion(run: Run) -> CheckResult:
     """Within 20 RETRY_INTERVALs of the last fault and the last configuration change, every shard is served by the
-    server that the controller assigned it to, all others reply NotMine or forward requests to it, and no server is
-    still sending shards.
+    server that the controller assigned it to, all others reply NotMine, and no server is still sending shards.
     """
     audit = final_audit(run)
     owners = assignments(run)[-1].owners
@@ -216,11 +212,16 @@ def migration_completion(run: Run) -> CheckResult:
                 rule=OWNER_SERVES if operation.node == owner else OTHERS_REDIRECT,
                 about=about,
             )
-    for event in run.trace:
-        if event.type == InstallShard.__name__ and event.kind == "send" and event.at >= audit[0].began:
-            headline = f"After the deadline, {event.src} was still sending InstallShard to {event.dst}."
-            resends = endless_handover(trace_until(run, event.at), event)
-            return broken(headline, evidence=Span(0.0, event.at), rule=HANDOVERS_END, about=resends)
+    handovers = (event for event in run.trace if event.type == InstallShard.__name__ and event.kind == "send")
+    if late := [event for event in handovers if event.at >= audit[0].began]:
+        first = late[0]
+        headline = f"After the deadline, {first.src} was still sending InstallShard to {first.dst}."
+        return broken(
+            f"{headline}\n{itemized(run.trace, late)}",
+            evidence=Span(0.0, first.at),
+            rule=HANDOVERS_END,
+            about=endless_handover(trace_until(run, first.at), first),
+        )
     return holds()
 
 
@@ -266,11 +267,6 @@ TRANSACTIONS_END = Requirement(
     "lost? Can two requests each wait for a lock that the other holds?",
     is_progress=True,
 )
-REPLIES_NOT_MINE = Requirement(
-    "A server that does not handle a request replies NotMine.",
-    "Which one server handles a request that spans several shards? What does your Update handler send on each of the "
-    "others?",
-)
 
 
 @property_of(
@@ -313,8 +309,7 @@ def conservation(run: Run) -> CheckResult:
 )
 def strict_serializability(run: Run) -> CheckResult:
     """Each request is executed atomically and at most once, even if servers crash. It takes effect at a single instant
-    between its first transmission and its first reply, and a retry receives the same reply. A read may instead be
-    executed again.
+    between its first transmission and its first reply, and a retry receives the same reply.
     """
     return check_linearizable(run)
 
@@ -335,9 +330,8 @@ def _ends_after(operation: Operation, other: Operation) -> bool:
     trace_filter=without_routine,
 )
 def termination(run: Run) -> CheckResult:
-    """Within 20 RETRY_INTERVALs of the last fault and the last configuration change, no transaction is left unfinished:
-    a read of all accounts is answered, and so is a retry of any client's latest request. Servers that do not handle a
-    request reply NotMine. A server without shards may have been retired by then.
+    """Within 20 RETRY_INTERVALs of the last fault and the last configuration change, no transaction is left unfinished.
+    From then on, a client that retries its request receives an answer, even if a server has been retired.
     """
     audit = final_audit(run)
     owners = assignments(run)[-1].owners
@@ -346,7 +340,6 @@ def termination(run: Run) -> CheckResult:
         attempts[attempt.request.client, attempt.request.number][attempt.node] = attempt
     for by_server in attempts.values():
         last = max(by_server.values(), key=lambda attempt: attempt.began)
-        shown = Span(0.0, last.ended or run.ended_at)
         if not any(is_answer(attempt.reply) for attempt in by_server.values()):
             ongoing = [other for other in requests_in(run.history, Update, is_answer) if _ends_after(other, audit[0])]
             if any((other.request.client, other.request.number) not in attempts for other in ongoing):
@@ -355,26 +348,8 @@ def termination(run: Run) -> CheckResult:
             assigned = {shard: owners[shard] for shard in shards}
             return broken(
                 f"After the deadline, no server answered {last.request}, despite retries.",
-                evidence=shown,
+                evidence=Span(0.0, last.ended or run.ended_at),
                 rule=TRANSACTIONS_END,
                 about=unserved_request(trace_until(run, last.ended), list(by_server.values()), assigned),
-            )
-        involved = {owners[shard_of(run, account)] for account in last.request.amounts}
-        for node, attempt in by_server.items():
-            if attempt.reply is None and node not in involved | run.down:
-                return broken(
-                    f"{node} did not reply to an Update for other servers' shards. It should have replied NotMine.\n"
-                    f"The request was {last.request}.",
-                    evidence=shown,
-                    rule=REPLIES_NOT_MINE,
-                    about=attempt,
-                )
-        silent = [node for node in sorted(involved & by_server.keys()) if by_server[node].reply is None]
-        if len(silent) > 1:
-            return broken(
-                f"{' and '.join(silent)} neither answered {last.request} nor replied NotMine.",
-                evidence=shown,
-                rule=REPLIES_NOT_MINE,
-                about=[by_server[node] for node in silent],
             )
     return holds() if any(isinstance(attempt.reply, Balances) for attempt in audit) else inconclusive(NO_AUDIT)

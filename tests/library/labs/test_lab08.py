@@ -1,5 +1,6 @@
 """The oracles of lab08 on handwritten runs, and the lab's helpers and diagram."""
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -19,11 +20,12 @@ from ds101.labs.lab08 import (
     Member,
     NotMine,
     Refused,
+    ShardInstalled,
     Update,
     ask,
     paid_twice,
 )
-from ds101.labs.lab08.analysis import _may_move, check_linearizable, final_audit
+from ds101.labs.lab08.analysis import _may_move, check_linearizable, departure, final_audit, stalled_migration
 from ds101.labs.lab08.properties import (
     availability,
     configuration_numbering,
@@ -163,7 +165,7 @@ def test_a_server_may_forward_a_request_only_to_the_owner(executor: str, verdict
     [
         (4.0, NotMine(), OPENING, HOLDS),
         (4.0, NotMine(), None, BROKEN),
-        (4.0, None, OPENING, BROKEN),
+        (4.0, None, OPENING, HOLDS),
         (1.5, NotMine(), None, Verdict.INCONCLUSIVE),
     ],
 )
@@ -189,6 +191,47 @@ def test_a_server_must_keep_serving_a_shard_once_it_knows_that_it_owns_it(
             builder.message("n2", f"{client}.1", answer, cause=arrival)
     builder.message(CONTROLLER, informed, MOVED, 4.0)
     assert availability.check(run_of(builder)).verdict is verdict
+
+
+@pytest.mark.parametrize(("stop", "recovery", "verdict"), [("pause", "resume", BROKEN), ("crash", "restart", HOLDS)])
+def test_a_pause_postpones_a_servers_reply_and_only_a_crash_excuses_it(stop, recovery, verdict):
+    builder = TraceBuilder((CONTROLLER, "n1", "n2"))
+    builder.message(CONTROLLER, "n2", MOVED, 1.0)
+    for client, at in (("ada", 2.0), ("bob", 2.5)):
+        arrival = builder.message(f"{client}.1", "n2", Update(client, 1, {"a0": 0}), at)
+        builder.message("n2", f"{client}.1", OPENING, cause=arrival)
+    builder.message("eve.1", "n2", Update("eve", 1, {"a0": 0}), 3.0)
+    builder.event(stop, "n2")
+    builder.event(recovery, "n2", at=4.0)
+    builder.message(CONTROLLER, "n2", MOVED, 5.0)
+    assert availability.check(run_of(builder)).verdict is verdict
+
+
+@pytest.mark.parametrize(("stop", "recovery", "is_owed"), [("pause", "resume", True), ("crash", "restart", False)])
+def test_a_pause_postpones_the_controllers_reply_and_only_a_crash_excuses_it(stop, recovery, is_owed):
+    builder = TraceBuilder((CONTROLLER,))
+    builder.message("operator.1", CONTROLLER, Join("n2"), 1.0)
+    builder.event(stop, CONTROLLER)
+    builder.event(recovery, CONTROLLER, at=2.0)
+    builder.event("pause", CONTROLLER, at=3.0)
+    assert ("did not reply" in violation(configuration_numbering, run_of(builder))) is is_owed
+
+
+def test_a_card_lists_every_shard_that_moved_needlessly() -> None:
+    run = controller_run((Join("n2"), 1, "1122"), (Join("n3"), 2, "2213"))
+    assert violation(minimal_movement, run).endswith("stayed too: 1 moved from n1 to n2, 2 moved from n2 to n1.")
+
+
+def test_events_at_one_instant_explain_a_handover_in_the_order_of_the_trace() -> None:
+    builder = TraceBuilder((CONTROLLER, "n1", "n2"))
+    builder.message("n2", "n1", ShardInstalled(SHARD, 0))
+    reason = builder.message(CONTROLLER, "n1", MOVED)
+    send = builder.event("send", "n1", type="InstallShard", src="n1", dst="n2", body={"shard": SHARD, "version": 1})
+    builder.message(CONTROLLER, "n1", MOVED)
+    trace = builder.trace()
+    trace = trace.with_events([replace(event, at=1.0) for event in trace])
+    assert [event.id for event in departure(trace, SHARD)] == [reason, send]
+    assert "ShardInstalled" not in [event.type for event in stalled_migration(trace, SHARD, "n2")]
 
 
 def test_money_can_be_transferred_between_accounts_on_different_servers() -> None:
