@@ -404,9 +404,20 @@ def balance(run: Run) -> CheckResult:
     and keys do not move between backends that stay healthy.
     """
     choices = run.analysis(monitor_of).choices
-    measured = [choice for choice in choices if 1 <= choice.id <= KEY_COUNT]
-    if len(measured) != KEY_COUNT:  # This also keeps shrinking from picking keys that any hash would divide unevenly.
+    by_id = sorted(choices, key=lambda choice: choice.id)
+    # The requests for all keys have consecutive IDs. A stored replay line may request all keys twice.
+    blocks = [list(block) for _, block in groupby(by_id, lambda choice: (choice.id - 1) // KEY_COUNT)]
+    # Shrinking must not leave a selection of the keys, because any hash divides some selection unevenly.
+    complete = [block for block in blocks if len(block) == KEY_COUNT]
+    if not complete:
         return inconclusive("Not every request was forwarded exactly once.")
+    for result in map(_check_shares, complete):
+        if result.verdict is not Verdict.HOLDS:
+            return result
+    return _check_moved_keys(choices)
+
+
+def _check_shares(measured: Sequence[Choice]) -> CheckResult:
     healthy = measured[0].healthy
     if not healthy or any(choice.healthy.keys() != healthy.keys() for choice in measured):
         return inconclusive("The same backends did not stay healthy while the keys were requested.")
@@ -420,7 +431,7 @@ def balance(run: Run) -> CheckResult:
                 f"Its fair share is {fair:.0f}.\nn1 sent {shares}.",
                 rule=FAIR_SHARE,
             )
-    return _check_moved_keys(choices)
+    return holds()
 
 
 def _check_moved_keys(choices: Sequence[Choice]) -> CheckResult:
