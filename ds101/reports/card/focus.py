@@ -13,7 +13,7 @@ from ds101.debugger import Lead, Recording, Step
 from ds101.debugger.analysis import EARLIER, LAST, LATEST
 from ds101.debugger.line_tracer import Line
 from ds101.debugger.source_lines import function_at, names_in, statement_at, text_at
-from ds101.debugger.writes import modifies_in_place, read_at
+from ds101.debugger.writes import inputs_of, modifies_in_place, read_at
 from ds101.errors import Crash, CrashKind
 from ds101.event import Event
 from ds101.introspection.state import UNCOPYABLE
@@ -144,6 +144,11 @@ def _at_error(recording: Recording, line: Line, fact: str) -> Focus | None:
     if not origins:  # The value may have come through a local variable.
         nearby = names_in([other for other in function_at(line) if other in step.lines])
         origins = tuple(origin._replace(fact="") for origin in last_write(earlier, nearby))
+    if any(event.kind == "error" and event.detail.startswith("IndexError") for event in recording.trace):
+        # The index is as suspect as the list, and a caller may have computed it from other attributes.
+        others = [name for name in inputs_of(step.lines) if name not in used]
+        writes = (origin._replace(fact="") for origin in last_write(earlier, others))
+        origins += tuple(write for write in writes if all(write.line != origin.line for origin in origins))
     return Focus(Place(step, line, fact), origins)
 
 
