@@ -72,18 +72,18 @@ class RaftNode(Replica):
     @on(ElectionTimeout)
     def campaign(self, _: ElectionTimeout) -> None:
         self.adopt_term(self.term + 1)
-        self.storage[f"vote {self.term}"] = self.id
+        self.storage["vote"] = (self.term, self.id)
         self.voters = [self.id]
         self.broadcast(RequestVote(self.term, self.end, self.term_of(self.end)))
         self.reset_timer()
 
     @on(RequestVote)
     def handle_vote_request(self, request: RequestVote, candidate: str) -> None:
-        key = f"vote {request.term}"
-        if not self.adopt_term(request.term) or self.storage.get(key, candidate) != candidate:
+        vote_term, choice = self.storage.get("vote", (0, ""))
+        if not self.adopt_term(request.term) or (vote_term == request.term and choice != candidate):
             return
         if (request.last_log_term, request.last_log_index) >= (self.term_of(self.end), self.end):
-            self.storage[key] = candidate
+            self.storage["vote"] = (request.term, candidate)
             self.reset_timer()
             self.send(candidate, Vote(request.term, True))
 
@@ -188,6 +188,7 @@ class RaftNode(Replica):
                     self.storage.pop(str(index), None)
             self.compact(end, term, state["table"], state["sessions"])
             self.load(self.storage["snapshot"])
+            self.waiting.clear()  # This node will never apply the requests that the snapshot covers.
         self.send(leader, AppendReply(self.term, True, end))
 
 

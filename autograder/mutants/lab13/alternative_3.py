@@ -168,6 +168,10 @@ class Store(Leader):
         self.callers: dict[tuple[str, int], str] = {}  # The address of each request's latest attempt.
         self.load_snapshot()
 
+    def take_office(self) -> None:
+        self.callers = {}  # The requests of an earlier term may never be applied here.
+        super().take_office()
+
     def load_snapshot(self) -> None:
         self.table, self.sessions = self.journal.state or ({}, {})
         self.commit_index = self.journal.start

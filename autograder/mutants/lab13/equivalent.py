@@ -53,8 +53,8 @@ EQUIVALENT = {  # By solution.
         "RaftNode.term_of: `2` for `1`": "No entry has a negative term.",
         "RaftNode.adopt_term: `self.storage['term'] = term` one step later": SAME_HANDLER,
         "RaftNode.campaign: `2` for `1`": TERMS_INCREASE,
-        "RaftNode.campaign: `self.storage[f'vote {self.term}'] = self.id` one step later": SAME_HANDLER,
-        "RaftNode.handle_vote_request: `self.storage[key] = candidate` one step later": SAME_HANDLER,
+        "RaftNode.campaign: `self.storage['vote'] = (self.term, self.id)` one step later": SAME_HANDLER,
+        "RaftNode.handle_vote_request: `self.storage['vote'] = (request.term, candidate)` one step later": SAME_HANDLER,
         "RaftNode.handle_vote_request: without `self.reset_timer()`": EXTRA_ELECTION,
         "RaftNode.tally: `self.adopt_term(vote.term) and vote.granted and (voter not in self.voters)` for "
         "`self.adopt_term(vote.term) and vote.granted and (voter not in self.voters) and (...`": LEADS_AGAIN,

@@ -566,8 +566,9 @@ class Timing(NamedTuple):
             **options: `roles` lists the role of each node: a key of `STUDENT_ROLES` for a node that runs the
                 student's code, or a key of `PEERS`. By default, all nodes are the student's. `scripted` means that a
                 client plays the earlier leaders, `measured` that the nodes report their size, and `real` that the
-                trial runs on real processes. With `persistent`, every client retries until it has its Reply. Old
-                replay lines also have `inspected`, for `ExpireElectionTimer`.
+                trial runs on real processes. With `persistent`, every client retries until it has its Reply.
+                `isolations` counts the times that a growth trial cuts off its leader. Old replay lines also have
+                `inspected`, for `ExpireElectionTimer`.
         """
         timeouts = self.min_timeout, self.max_timeout
         return {

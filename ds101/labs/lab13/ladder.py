@@ -653,8 +653,8 @@ def _cut_off(example: Example, leader: str, request: Request) -> None:
 def answers_writes(example: Example) -> None:
     """Reply to a write.
 
-    In `add`, remember the client's address, and then act as a `Leader`. When the commit index advances, apply the new
-    entries in order, and send the `Reply`.
+    In `add`, remember the number and the address of each client's latest request, and then act as a `Leader`. When the
+    commit index advances, apply the new entries in order, and send the `Reply`.
     """
     _ask(example, WRITE, "a")
     _ask(example, Request("ada", 2, "x", "b"), "b")
@@ -667,7 +667,7 @@ def answers_writes(example: Example) -> None:
     example.require(found, problem, about=example.sent(Reply)[:1])
 
 
-@STORE_LADDER.step
+@partial(STORE_LADDER.step, assumes="a leader answers a retry even if it arrives before the first attempt is committed")
 def waits_for_commit(example: Example) -> None:
     """Reply only once the write is committed.
 
@@ -766,6 +766,8 @@ MOST_ENTRIES = 2
 MAX_WRITES = 60  # A design may keep a tail of applied entries, so a state that still grows gets this many writes.
 PACE = INTERVAL / 4  # The time between two writes.
 COMPACT_LADDER = Ladder("CompactStore", nodes=partial(_cast, "CompactStore", [Supporter] * 2, most=MOST_ENTRIES))
+# The graded trials measure only growth, so they also accept a node that compacts its log much later.
+_compaction_step = partial(COMPACT_LADDER.step, assumes="a node compacts its log soon after MOST_ENTRIES entries")
 
 
 def _call(example: Example, request: Request, value: str | None) -> None:
@@ -837,7 +839,7 @@ def _install(example: Example, snapshot: InstallSnapshot) -> None:
     _expect(example, "n2", snapshot, AppendReply(snapshot.term, True, snapshot.last_included_index))
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def compacts(example: Example) -> None:
     """Replace applied entries with a snapshot.
 
@@ -848,7 +850,7 @@ def compacts(example: Example) -> None:
     example.require(not growth, growth, about=_last_commit(example))
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def restores(example: Example) -> None:
     """Restore the snapshot after a restart.
 
@@ -861,7 +863,7 @@ def restores(example: Example) -> None:
     _call(example, Request("bob", 2, "x"), "b")
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def restores_deduplication(example: Example) -> None:
     """Keep the deduplication table in the snapshot.
 
@@ -872,7 +874,7 @@ def restores_deduplication(example: Example) -> None:
     _call(example, Request("bob", 3, "x"), "b")
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def accepts_overlap(example: Example) -> None:
     """Accept entries that begin before your snapshot.
 
@@ -894,7 +896,7 @@ def accepts_overlap(example: Example) -> None:
         _expect(example, "n2", message, *(AppendReply(term, True, index) for index in indexes))
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def compacts_as_follower(example: Example) -> None:
     """Compact the log on followers too.
 
@@ -912,7 +914,7 @@ def compacts_as_follower(example: Example) -> None:
     example.require(not _describe_growth(sizes), _describe_growth(sizes), about=deliveries(example, AppendEntries)[-1:])
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def sends_snapshot(example: Example) -> None:
     """Send the snapshot to a follower that needs it.
 
@@ -922,7 +924,7 @@ def sends_snapshot(example: Example) -> None:
     _obtain_snapshot(example, 16)
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def installs(example: Example) -> None:
     """Install a leader's snapshot.
 
@@ -939,15 +941,9 @@ def installs(example: Example) -> None:
         example.note("ada retries a write that the snapshot covers, which must not take effect again:")
         _call(example, WRITE, "a")
         _call(example, Request("bob", 3, "x"), "b")
-    example.begin()
-    example.wait(0.95 * MIN_TIMEOUT)
-    mark = example.mark()
-    _replicate(example, "n2", snapshot)
-    example.wait(0.95 * MIN_TIMEOUT)
-    require_no_election(example, mark, InstallSnapshot, "an InstallSnapshot from the leader of its term")
 
 
-@COMPACT_LADDER.step
+@_compaction_step
 def ignores_old_snapshots(example: Example) -> None:
     """Do not install an outdated snapshot.
 

@@ -34,6 +34,7 @@ from ds101.labs.lab13.properties import (
     election_safety,
     log_consistency,
     log_matching,
+    log_replication,
     vote_granting,
 )
 from ds101.labs.lab13.scenarios.systems import AUDITOR, MANY_REQUESTS, RECOVERY_TIMEOUTS
@@ -217,6 +218,7 @@ def elected(leader: str, voter: str, term: int, last: tuple[int, int] = (0, 0)) 
 
 
 STORED = (elected("n1", "n2", 3), ("n1", "n2", sends(3, (0, 0), 3), AppendReply(3, True, 1)))
+HEARTBEAT = {"term": 3, "leader_commit": 0, "prev_log_index": 0, "prev_log_term": 0, "entries": []}
 
 
 def test_an_old_entry_is_committed_only_together_with_an_entry_from_the_leaders_term() -> None:
@@ -379,6 +381,35 @@ def test_a_retry_may_be_answered_once_a_test_peer_has_committed_it(
     assert Monitor(run).result(RuleGroup.REPLY).verdict is verdict
 
 
+@pytest.mark.parametrize(
+    ("message", "rule", "blamed"),
+    [
+        (InstallSnapshot(3, 1, 3, None), requirements.CONTINUES_SNAPSHOT, "AppendReply"),
+        (sends(3, (0, 0), 3), requirements.ELECTION_RESTRICTION, "Vote"),
+    ],
+)
+def test_a_vote_for_a_log_that_is_older_than_a_snapshot_blames_the_installation(
+    message: Any, rule: Any, blamed: str
+) -> None:
+    run = led(*STORED, ("n1", "n3", message, AppendReply(3, True, 1)), elected("n4", "n3", 4, (2, 2)))
+    result = log_matching.check(run)
+    assert (result.rule, result.about[0].type) == (rule, blamed)
+
+
+@pytest.mark.parametrize(
+    ("heartbeats", "is_neglectful"), [((1.0, 1.05), False), ((1.05,), False), ((1.08,), True), ((1.0, 1.08), True)]
+)
+def test_a_pause_only_postpones_a_leaders_heartbeats(heartbeats: tuple[float, ...], is_neglectful: bool) -> None:
+    builder = TraceBuilder(("n1", "n2"))
+    builder.event("send", "n1", at=0.01, src="n1", dst="n2", type="AppendEntries", body=HEARTBEAT)
+    builder.event("pause", "n1", at=0.02)
+    builder.event("resume", "n1", at=1.0)
+    for at in heartbeats:
+        builder.event("send", "n1", at=at, src="n1", dst="n2", type="AppendEntries", body=HEARTBEAT)
+    builder.event("crash", "n1", at=1.09)
+    assert (log_replication.check(run_of(builder)).verdict is BROKEN) == is_neglectful
+
+
 def test_a_reconstructed_message_is_inconclusive() -> None:
     builder = TraceBuilder(NODES)
     builder.message("n1", "n2", sends(3, (0, 0)), detail="reconstructed")
@@ -438,6 +469,16 @@ def test_state_size_is_measured_over_a_whole_compaction_cycle() -> None:
 
     assert [measured(late) for late in (1270, 1280)] == [HOLDS, BROKEN]
     assert [measured(late, requests=400) for late in (1270, 1280)] == [INCONCLUSIVE, BROKEN]
+
+
+@pytest.mark.parametrize(("isolations", "verdict"), [(0, BROKEN), (100, HOLDS)])
+def test_a_follower_may_grow_to_a_leaders_size_only_if_the_leader_changes(isolations: int, verdict: Verdict) -> None:
+    sizes = [("n1", 1000), ("n2", 700), ("n1", 700), ("n2", 1000)]
+    measurements = [Operation("c1", node, None, 0.0, 0.1, "ok", Measured(size)) for node, size in sizes]
+    unanswered_attempts = [operation(number, 0.0, NotLeader()) for number in range(500)]
+    replies = [operation(number, 0.2, Reply("a")) for number in range(MANY_REQUESTS + 1)]
+    run = run_of(TraceBuilder(), *measurements, *unanswered_attempts, *replies)
+    assert bounded_state.check(replace(run, settings=FAST.settings(isolations=isolations))).verdict is verdict
 
 
 @pytest.mark.slow

@@ -84,7 +84,7 @@ class Leader(Follower):
     def stand_for_election(self, timer):
         if self.role != "leader" and self.now() > self.deadline:
             self.term, self.role, self.vote = self.term + 1, "candidate", self.id
-            self.tally[self.term] = {self.id}
+            self.tally = {self.term: {self.id}}
             self.persist()
             self.broadcast(RequestVote(self.term, self.entries.last_index, self.entries.last_term))
         self.set_timer(ElectionTimeout(), after=self.postpone())

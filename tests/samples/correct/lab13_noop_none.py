@@ -198,6 +198,7 @@ class CompactStore(Store):
         self.data = state["data"]
         self.sessions = state["sessions"]
         self.applied = self.commit_index = self.entries.start
+        self.waiting = {}
 
     def commit(self, index):
         super().commit(index)

@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from autograder.mutants import listed
+from autograder.mutants import listed, mutant_named
 from ds101.labs.lab13.analysis.protocol_monitor import Monitor
 from ds101.labs.lab13.harness import Timing, peers_in
 from handouts import Claim
@@ -43,6 +43,7 @@ BUGS = {
         {f"        else:\n{SEND_SNAPSHOT}": f"        elif peer in self.peers[:5]:\n{SEND_SNAPSHOT}"},
         CATCH_UP,
     ),
+    "the leader changes a hundred times": mutant_named("lab13", "waiters by request"),
     "2,000 requests with 1 down": bug(
         "slow leak: a leader notes each snapshot that a follower has missed",
         {
@@ -145,10 +146,15 @@ CLAIMS = [
         lambda run: peers_in(run.settings) and any(event.kind == "fire" for event in run.trace),
     ),
     *(claim(GROWTH, f"2,000 requests with {down} down", (BOUNDED,), partial(is_long, down)) for down in (0, 1)),
+    claim(
+        "the leader has changed many times",
+        "the leader changes a hundred times",
+        (BOUNDED,),
+        lambda run: run.settings.get("measured") and len(run.analysis(Monitor).leaderships) >= 100,
+    ),
 ]
 
 UNTESTED = {
     "can commit entries 1 to 3": "This is an example.",
     "The election timeouts are 1.5 to 3 seconds": "This describes an experiment.",
-    "the largest size during requests 101 to 200": "This describes the measurement.",
 }

@@ -88,6 +88,12 @@ ACCEPTS_SNAPSHOT = Requirement(
     "A follower acknowledges each snapshot of the current leader, up to its last included index.",
     "What does your node reply to a snapshot that it has no need to install? Which index does that reply carry?",
 )
+CONTINUES_SNAPSHOT = Requirement(
+    "Once a node has acknowledged a snapshot, its log ends with the snapshot's last entry or with a later one that "
+    "follows from it.",
+    "Is the snapshot stored? Does the node keep later entries only if its own entry at the snapshot's last index had "
+    "the same term? If no entries remain, does it use the snapshot's index and term as the end of its log?",
+)
 
 # The leader's log and the commit index
 LOG_MATCHING = Requirement(

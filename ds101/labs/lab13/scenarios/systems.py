@@ -3,11 +3,13 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import batched
 from random import Random
 
 from ds101.history import Call
 from ds101.labs.lab13.given import OLDER, AppendEntries, Entry, Reply, Request
 from ds101.labs.lab13.harness import (
+    ELECTION_WAIT,
     FAST,
     FASTEST,
     NO_COMPACTION,
@@ -31,6 +33,7 @@ from ds101.trials.fault_types import FaultType, Window
 from ds101.trials.scales import similar_strings
 from ds101.trials.system import node_names
 from ds101.trials.workload import RetriedCall, TimedCall
+from ds101.units import Seconds
 from ds101.world.faults import ANY
 
 # The operations, value domains and permitted faults for a leader among test peers and for a whole cluster.
@@ -279,42 +282,36 @@ def _for_processes(system: LabSystem, compacts: bool) -> LabSystem:
     )
 
 
+# Trials in which two clients write, read and retry, and the nodes report their size early and late.
+
+ONLY_N1_CAN_WIN = FaultEvent(0.0, "partition", (("n2",), ("n3",)))  # It also starts with the best log.
+GROWTH_LATENCY = (0.001, 0.001)
+
+
 def growth_trials(random: Random, _: int) -> Iterator[Trial]:
-    """Yield trials in which two clients write, read and retry, and the nodes report their size early and late.
+    """Yield a short trial in which n3 is down, and a long one in which the leader keeps changing.
 
-    The first trial is short, because a log that is never compacted makes the second very slow. In it, n3 is down.
-    Only n1 can win an election, because it starts with the best log and the other two nodes cannot reach each other.
+    The short one comes first, because a log that is never compacted makes the long one very slow.
     """
-    settings = FAST.settings(20, roles=("student", "patient", "patient"), measured=True)
-    for total, running in ((2 * FEW_REQUESTS, 2), (MANY_REQUESTS, 3)):
-        fault = FaultEvent(0.0, "partition", (("n2",), ("n3",)))
-        if running == 2:
-            fault = FaultEvent(0.0, "crash", ("n3",))
-        yield Trial(
-            n=None,
-            seed=random.randrange(2**31),
-            seconds=1.0,
-            workload={"c1": _growth_calls(total, node_names(running))},
-            latency=(0.001, 0.001),
-            faults=FaultSchedule((fault,), 0.0),
-            settings=settings,
-        )
+    calls = _growth_calls(2 * FEW_REQUESTS, node_names(2))
+    yield _with_stable_leader(random.randrange(2**31), calls, FaultEvent(0.0, "crash", ("n3",)))
+    yield _with_changing_leader(random)
 
 
-def lost_follower_trials(random: Random, size: int) -> Iterator[Trial]:
-    """Yield both growth trials with a follower that acknowledges the first entry before it crashes permanently."""
+def lost_follower_trials(random: Random, _: int) -> Iterator[Trial]:
+    """Yield a short and a long trial with a follower that acknowledges the first entry and then crashes permanently."""
     lost, survivor = random.sample(("n2", "n3"), 2)
     crash_at = round(3 * FAST.max_timeout, 6)  # By now, n1 is the leader.
-    events = FaultEvent(0.0, "partition", (("n2",), ("n3",))), FaultEvent(crash_at, "crash", (lost,), 1)
-    for total, trial in zip((2 * FEW_REQUESTS, MANY_REQUESTS), growth_trials(random, size), strict=True):
+    crash = FaultEvent(crash_at, "crash", (lost,), 1)
+    for total in (2 * FEW_REQUESTS, MANY_REQUESTS):
         calls = _growth_calls(total, (STUDENT, survivor))
         # A leader may keep entries for a silent follower for a while, so it gets as much time as in the long trial.
         calls[1] = replace(calls[1], after=12.0)
-        yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, crash_at))
+        yield _with_stable_leader(random.randrange(2**31), calls, ONLY_N1_CAN_WIN, crash)
 
 
-def returning_follower_trials(random: Random, size: int) -> Iterator[Trial]:
-    """Yield the short growth trial with a follower that misses some compactions, and that no client ever calls.
+def returning_follower_trials(random: Random, _: int) -> Iterator[Trial]:
+    """Yield a short trial with a follower that misses some compactions, and that no client ever calls.
 
     It returns before the first measurement, so whatever it keeps of a snapshot is part of its early size too.
     """
@@ -322,13 +319,29 @@ def returning_follower_trials(random: Random, size: int) -> Iterator[Trial]:
     crash_at = round(3 * FAST.max_timeout, 6)
     restart_at = round(2 * RECOVERY_TIMEOUTS * FAST.max_timeout, 6)
     outage = begin_and_end(crash_at, restart_at, "crash", absent, number=1)
-    events = FaultEvent(0.0, "partition", (("n2",), ("n3",))), *outage
-    trial = next(growth_trials(random, size))
+    seed = random.randrange(2**31)
     calls = _growth_calls(2 * FEW_REQUESTS, node_names(3))
     missed = random.randint(45, 75)  # The client makes this many calls, and then waits for the follower to catch up.
     resume_at = round(restart_at + REPLICATION_INTERVALS * FAST.heartbeat, 6)
     calls[missed] = TimedCall(STUDENT, calls[missed].request, calls[missed].timeout, at=resume_at)
-    yield replace(trial, workload=(("c1", tuple(calls)),), faults=FaultSchedule(events, restart_at))
+    yield _with_stable_leader(seed, calls, ONLY_N1_CAN_WIN, *outage)
+
+
+def _with_stable_leader(seed: int, calls: Sequence[Call], *events: FaultEvent) -> Trial:
+    return Trial(
+        n=None,
+        seed=seed,
+        workload={"c1": calls},
+        latency=GROWTH_LATENCY,
+        faults=FaultSchedule(events, events[-1].at),
+        settings=FAST.settings(20, roles=("student", "patient", "patient"), measured=True),
+    )
+
+
+def _growth_request(number: int) -> Request:
+    client, key = ("bob", "y") if number % 2 else ("ada", "x")
+    is_read = number % 5 == 0
+    return Request(client, number, key, None if is_read else f"{number:05}")
 
 
 def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
@@ -339,10 +352,7 @@ def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
         Call(STUDENT, first, 0.1, after=RECOVERY_TIMEOUTS * FAST.max_timeout),
     ]
     for number in range(2, total + 2):
-        client, key = ("bob", "y") if number % 2 else ("ada", "x")
-        is_read = number % 5 == 0
-        value = None if is_read else f"{number:05}"
-        call = Call(STUDENT, Request(client, number, key, value), 0.1)
+        call = Call(STUDENT, _growth_request(number), 0.1)
         calls.append(call)
         if number % 10 == 3:  # The client retries this request.
             calls.append(call)
@@ -350,6 +360,54 @@ def _growth_calls(total: int, running: Sequence[str]) -> list[Call]:
         if is_measured and number % 2:
             calls += [Call(node, Measure(), 1.0) for node in running]
     return calls
+
+
+CHANGING_TIMING = Timing(0.06, 0.09, 0.02)  # The heartbeats during an election are most of its cost.
+CHANGE_INTERVAL = 4  # In maximum election timeouts. The leader is isolated for the first three.
+SETTLING_REQUESTS = 20  # These replace whatever the last deposed leader could not commit.
+CHANGE_PHASES = ((FEW_REQUESTS, 8), (MANY_REQUESTS + 1, 14))  # The last request, and the requests per change of leader.
+
+
+def _with_changing_leader(random: Random) -> Trial:
+    """Return a trial in which over a hundred leaders are isolated, receive a request, and later need a snapshot.
+
+    It has the conditions in which a leak stands out most: few nodes to share it, a short log, and no crash to erase it.
+    An isolated leader has to keep every request, so the nodes are measured only after they have recovered. The leader
+    changes before the first measurement too, so whatever a former leader keeps is part of the early size.
+    """
+    nodes = node_names(3)
+    unit = CHANGING_TIMING.max_timeout
+    calls: list[Call] = []
+    events: list[FaultEvent] = []
+
+    def request(number: int, at: Seconds) -> Call:
+        # With a shorter timeout, a varying number of retries would reach the old leader and blur the sizes.
+        return RetriedCall(STUDENT, _growth_request(number), 2 * unit, at=round(at, 6), replies=(Reply.__name__,))
+
+    first = 1
+    at = ELECTION_WAIT * unit
+    for last, batch_size in CHANGE_PHASES:
+        calm_numbers = range(last + 1 - MEASURED_REQUESTS - SETTLING_REQUESTS, last + 1)
+        for batch in batched(range(first, calm_numbers.start), batch_size, strict=False):
+            isolation = Window(round(at, 6), round(at + (CHANGE_INTERVAL - 1) * unit, 6), unit)
+            events += [step.with_number(batch[0]) for step in faults.ISOLATE_BUSIEST.draw(random, nodes, isolation)]
+            calls += [request(number, at) for number in batch]
+            at += CHANGE_INTERVAL * unit
+        at += RECOVERY_TIMEOUTS * unit
+        for number in calm_numbers:
+            calls.append(request(number, at))
+            if number > last - MEASURED_REQUESTS:
+                calls += [Call(node, Measure(), 1.0) for node in nodes]
+        first = last + 1
+        at += len(calm_numbers) * CHANGING_TIMING.heartbeat  # A leader may send its entries only with its heartbeats.
+    return Trial(
+        n=len(nodes),
+        seed=random.randrange(2**31),
+        workload={"c1": calls},
+        latency=GROWTH_LATENCY,
+        faults=FaultSchedule(tuple(events), events[-1].at),
+        settings=CHANGING_TIMING.settings(1, measured=True, isolations=len({step.fault for step in events})),
+    )
 
 
 # The configurations in which the adversary tests a whole cluster.
