@@ -132,18 +132,10 @@ from ds101.labs.lab06 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# The model checker and simulations with crashes test two properties:
-#
 # - *Fencing.* The store refuses a write whose token is lower than that of any write it has accepted, even after a
-#   crash.
+#   crash. A write that a crash interrupts counts as accepted if its text is stored.
 # - *Durable writes.* It replies to every request. It accepts every write unless it has received a higher token, so a
 #   holder can write many times with the same token. A read returns the most recently accepted text, even after a crash.
-#
-# A write that a crash interrupts may or may not take effect. If its text is stored, it counts as accepted. If not, the
-# store may either remember or forget its token.
-#
-# If the network duplicates or reorders two writes that have the *same* token, the older one may win. The checks allow
-# this. Preventing it takes sequence numbers, as in the exactly-once lab (lab02).
 # </details>
 
 
@@ -271,26 +263,15 @@ lease_timeline()
 #
 # <details><summary>Exact rules</summary>
 #
-# If requests arrive out of order, you may use the `asked_at` of the one that arrived last or the highest `asked_at`,
-# and you may ignore a duplicate or overtaken request. You may also send an earlier `Granted` again, because the network
-# could have duplicated it, but such a copy does not answer a newer request.
+# The checks use up to ten holders.
 #
-# The graded checks simulate your service with up to ten holders of their own. Some release the lock, and others just
-# stop renewing it. There are four properties:
-#
-# - *Mutual exclusion.* After the service grants a request, it grants the lock to no other node until `LEASE` seconds
-#   after that request arrived, unless the holder releases the lock. This must hold even if the service crashes, or if a
-#   `Release` from an earlier turn arrives late.
+# - *Mutual exclusion.* After a grant, no other node gets the lock for `LEASE` seconds, even if the service crashes,
+#   unless the holder releases that turn.
 # - *Monotonic fencing tokens.* Tokens are positive integers. Each turn gets a higher token than all earlier turns, even
-#   after a crash or if the same node had the previous turn. A holder that renews in time keeps its token. After a
-#   restart, the service may either continue the interrupted turn or begin a new one. It has the same choice when a
-#   holder renews an expired lease that it has not released, as long as the lock has not passed to another node.
-# - *FIFO fairness.* Only waiting nodes get a turn, in the order in which their first requests arrived. A node keeps its
-#   position whether or not it retries. The service may forget the queue in a crash.
-# - *Lock liveness.* The service grants the holder's renewals. It grants the lock to a waiting node when the lock is
-#   free: after a release, or `LEASE` seconds after its last grant to the holder. Each grant may be at most `RENEWAL`
-#   seconds late, or as late as the next retry from a waiting node. After it starts or restarts, the service may first
-#   wait for one lease period, during which it still queues requests.
+#   after a crash or if the same node had the previous turn. A renewal keeps its token.
+# - *FIFO fairness.* Only waiting nodes get a turn, in the order of their first requests. A crash may erase the queue.
+# - *Lock liveness.* The service grants a renewal or a free lock at once. After each start, it may wait for `LEASE`
+#   seconds, while it queues requests.
 # </details>
 
 
@@ -401,27 +382,15 @@ check("lab06", LockService, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks first simulate your holder alone, with a lock service whose grants arrive late, out of order or not
-# at all:
+# - *Lease expiry.* The holder sends a `Write` only within `LEASE / DRIFT` seconds of sending a request that was
+#   granted, and it uses that grant's token.
+# - *Holder responsiveness.* It sends `Acquire` when it starts and then every `RENEWAL` seconds. It forwards each `Save`
+#   immediately if any grant is still valid, and otherwise replies `Refused`. It relays the store's replies unchanged.
 #
-# - *Lease expiry.* The holder sends a `Write` only within `LEASE / DRIFT` seconds, on its own clock, of sending a
-#   request that was granted, and it uses the token of that grant. Since no holder can rule out a pause just before it
-#   writes, the check excuses a late write at the moment when a pause ends.
-# - *Holder responsiveness.* The holder sends `Acquire` when it starts and then at least every `RENEWAL` seconds. With a
-#   valid lease, it forwards each `Save` to the store immediately, and then relays the store's reply to the client
-#   unchanged. Without one, it replies `Refused` immediately. You may stop using a lease early, but not before half of
-#   `LEASE / DRIFT` has passed, unless the holder has crashed or the store has refused that lease's token. After a
-#   crash, the holder may drop the replies to its earlier writes, which the network could have lost anyway. For a
-#   similar reason, an exact copy of an earlier `Write` or reply breaks neither property.
+# With your store, your lock service and up to four holders:
 #
-# The holder must therefore not back off, renew less often while it has the lease, or queue a `Save` until it gets the
-# lock.
-#
-# Then they run your store, your lock service and up to four holders together, with moderate settings, in simulations
-# with injected faults and as five real processes:
-#
-# - *End-to-end fencing.* Once the store has accepted a write from one turn, it accepts none from an earlier turn. No
-#   two nodes write with the same token.
+# - *End-to-end fencing.* After accepting a write from one turn, the store accepts none from an earlier turn. No two
+#   nodes write with the same token.
 # - *End-to-end liveness.* Four lease periods after the last fault, one of the holders accepts writes.
 # </details>
 

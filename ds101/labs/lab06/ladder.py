@@ -1,5 +1,6 @@
 """The steps of each task."""
 
+from functools import partial
 from itertools import pairwise
 from math import ceil
 from typing import NoReturn
@@ -474,7 +475,7 @@ def stops_in_time(example: Example) -> None:
         example.fail(mismatch(HOLDER, call.operation.reply, Refused, to=save), about=call)
 
 
-@HOLDER_LADDER.step
+@partial(HOLDER_LADDER.step, assumes="every `Acquire` has a new `asked_at`, even if the last one was not granted")
 def ignores_overtaken_grant(example: Example) -> None:
     """Ignore a grant that a newer one has overtaken.
 

@@ -184,8 +184,8 @@ def _result(run: Run, title: str, *prerequisites: str) -> CheckResult:
     "client after a crash?",
 )
 def mutual_exclusion(run: Run) -> CheckResult:
-    """After the service grants a request, it grants the lock to no other client until one lease period after that
-    request arrived, unless the holder releases the lock. This holds even if the service crashes.
+    """After a grant, no other client gets the lock for one lease period, unless the holder releases the lock. This
+    holds even if the service crashes.
     """
     return _result(run, EXCLUSION)
 
@@ -198,8 +198,7 @@ def mutual_exclusion(run: Run) -> CheckResult:
 )
 def monotonic_tokens(run: Run) -> CheckResult:
     """Each turn gets a positive token that is higher than those of all earlier turns, even after a crash or if the same
-    client had the previous turn. A holder that renews its lease in time keeps its token, and a late one may keep it if
-    the lock has not changed hands.
+    client had the previous turn. A holder that renews its lease in time keeps its token.
     """
     return _result(run, TOKENS)
 
@@ -225,9 +224,8 @@ def fairness(run: Run) -> CheckResult:
     "client's requests does it answer?",
 )
 def lock_liveness(run: Run) -> CheckResult:
-    """The service grants the holder's renewals. It grants the lock to a waiting client after a release, or one lease
-    period after its last grant to the holder. Each grant answers the client's latest request and is at most RENEWAL
-    seconds late.
+    """The service promptly grants the holder's renewals. It grants the lock to a waiting client after a release, or one
+    lease period after its last grant to the holder. Each grant answers the client's latest request.
     """
     return _result(run, LIVENESS, EXCLUSION, TOKENS)
 
@@ -275,7 +273,7 @@ def _holder_result(run: Run, title: str) -> CheckResult:
 )
 def lease_expiry(run: Run) -> CheckResult:
     """A holder writes only within LEASE / DRIFT seconds, on its own clock, of sending a request that was granted, and
-    it uses the token of that grant. Writes at the very moment when a pause ends may be late.
+    it uses the token of that grant.
     """
     return _holder_result(run, EXPIRY)
 
@@ -289,8 +287,7 @@ def lease_expiry(run: Run) -> CheckResult:
 )
 def responsiveness(run: Run) -> CheckResult:
     """A holder requests the lock when it starts and then every RENEWAL seconds. It immediately forwards or refuses each
-    Save, and it refuses none during the first half of a lease. It relays the store's replies unchanged, except that it
-    may drop those to writes from before a crash.
+    Save, and it refuses none while it has a valid lease. It relays the store's replies unchanged.
     """
     return _holder_result(run, RESPONSIVENESS)
 

@@ -9,11 +9,22 @@ from typing import Any
 from ds101.history import Call
 from ds101.labs.lab06.given import LOCK, STORE, Read, Save, Write
 from ds101.labs.lab_system import LabSystem
+from ds101.labs.stages.fault_series import fault_series
 from ds101.model.messages import Message
 from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
-from ds101.trials.fault_types import CRASH, CRASH_LOOP, PARTITIONS, PAUSE, UNRELIABLE_LINKS, FaultType, Window
+from ds101.trials.fault_types import (
+    CRASH,
+    CRASH_BUSIEST,
+    CRASH_LOOP,
+    PARTITIONS,
+    PAUSE,
+    PAUSE_TIMERS_FIRST,
+    UNRELIABLE_LINKS,
+    FaultType,
+    Window,
+)
 from ds101.trials.scales import log_uniform, similar_strings
 from ds101.trials.shrinking.reductions import requests_of, with_requests
 from ds101.units import Seconds
@@ -28,6 +39,9 @@ MIN_RENEWAL = 0.05  # seconds
 PROCESS_TIMING = {"LEASE": 0.5, "DRIFT": 1.1, "RENEWAL": 0.1}
 # LEASE, DRIFT and RENEWAL at the ends of their ranges: the shortest lease, and the longest with few or many renewals.
 LIMITS = ((0.2, 1.33, MIN_RENEWAL), (8, 2, 1.333), (8, 1, 2.666), (8, 1, MIN_RENEWAL))
+STOPS = (CRASH, CRASH_LOOP, PAUSE, PAUSE_TIMERS_FIRST)
+FAULTY_LEASES = 12  # The length of a series of faults.
+LONG_WAIT = 60.0  # seconds. In a longer time, a solution that polls could exceed the limit on events.
 
 
 def _timing(random: Random, max_drift: float = 2.0, min_requests: int = 3) -> dict[str, float]:
@@ -212,9 +226,38 @@ def busy_holders(random: Random, timing: dict[str, float]) -> LabSystem:
     return _with_outages(system, system.unit / 2, (1.2, "partition", [LOCK], ["n1"]), (0.1, "crash", "n1"))
 
 
-def at_limits(build: Callable[..., LabSystem], random: Random, size: int) -> Iterator[Trial]:
-    """Yield a trial for each of `LIMITS`."""
-    for lease, drift, renewal in LIMITS:
+def _with_series(random: Random, system: LabSystem, kinds: Sequence[FaultType], leases: float) -> LabSystem:
+    """Replace the generated faults and operations with faults that follow each other for this many leases."""
+    lease = system.unit
+    period = Window(1.5 * lease, (1.5 + leases) * lease, lease)  # The first turn has begun by then.
+    series = fault_series(random, kinds, system.names, period, length=(0.05, 1.5), gap=(0.1, 1.5))
+    return _with_outages(replace(system, fixed_faults=[*system.fixed_faults, *series]), period.end)
+
+
+def troubled_queues(random: Random, timing: dict[str, float]) -> LabSystem:
+    """Ten contenders, some of which never release the lock, while the service keeps stopping or is cut off."""
+    system = replace(_system(random, [LOCK], HOLDERS, timing), settle=3 * timing["LEASE"])
+    settings = {**full_queues(random, timing).settings, "SILENT": HOLDERS[::3]}
+    kinds = [*(kind.among(LOCK) for kind in STOPS), *PARTITIONS]
+    return _with_series(random, replace(system, settings=settings), kinds, FAULTY_LEASES)
+
+
+def waiting_holders(random: Random, timing: dict[str, float]) -> LabSystem:
+    """One holder that keeps stopping, then gets no grant for a long time, and finally has to write again."""
+    system = _system(random, ["n1"], [LOCK, STORE], timing)
+    lease = system.unit
+    leases = FAULTY_LEASES / 3
+    saves = _steady_saves("n1", 30, lease / 5)
+    system = replace(system, settings={**timing, "PHASES": (0.0,)}, fixed_workload={"ada": saves}, settle=lease)
+    system = _with_series(random, system, [kind.among("n1") for kind in STOPS], leases)
+    begin = max(event.at for event in system.fixed_faults) + lease
+    wait = begin_and_end(begin, begin + LONG_WAIT, "partition", [LOCK], ["n1"], number=len(system.names))
+    return replace(system, fixed_faults=[*system.fixed_faults, *wait], audit={AUDITOR: saves[:2]})
+
+
+def at_limits(build: Callable[..., LabSystem], random: Random, size: int, count: int = 1) -> Iterator[Trial]:
+    """Yield `count` trials for each of `LIMITS`."""
+    for lease, drift, renewal in count * LIMITS:
         yield from FullTrials(partial(build, timing={"LEASE": lease, "DRIFT": drift, "RENEWAL": renewal}))(random, size)
 
 
@@ -276,6 +319,15 @@ def four_holders(random: Random) -> LabSystem:
     stops = [(1.2, verb, node) for verb in ("pause", "crash") for node in (LOCK, "n1", STORE)]
     old_writes = (1.2, "stale", ANY_NODE, STORE, ("stale", 20.0))
     return _with_outages(replace(system, fixed_workload=saves), 2 * system.unit, *expiries, *stops, old_writes)
+
+
+def troubled_systems(random: Random) -> LabSystem:
+    """The largest system with the tightest timing, in which the service and the node that writes keep failing."""
+    system = whole_systems(random, {"LEASE": 0.4, "DRIFT": 1.25, "RENEWAL": 0.08}, n=4)
+    saves = {f"c{number}": _steady_saves(node, 24, system.unit / 2) for number, node in enumerate(system.servers, 1)}
+    writer_crashes = 3 * [CRASH_BUSIEST.among(*system.servers)]
+    kinds = [*(kind.among(LOCK) for kind in STOPS), *writer_crashes, *PARTITIONS]
+    return _with_series(random, replace(system, fixed_workload=saves), kinds, FAULTY_LEASES)
 
 
 def on_processes(random: Random) -> LabSystem:

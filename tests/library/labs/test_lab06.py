@@ -83,6 +83,7 @@ OTHER_TURN = request(1.5, "n2", 1.5), grant(1.55, "n2", 2, 1.5)
 RESTART = (0.7, "crash"), (0.8, "restart")
 LATE_RESTART = (0.8, "crash"), (0.85, "restart")
 RELEASE = (0.65, "n1", LOCK, Release(1))
+WAITING, RETRY = request(0.62, "n2", 0.62), request(0.65, "n2", 0.65)
 REORDERED = request(0.1, "n1", 0.0), request(0.3, "n1", 0.2), request(0.4, "n1", 0.1)
 WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
 
@@ -120,6 +121,10 @@ WRITE = ("n1", STORE, Write("x", 1, "ada.1"))
         (lock_liveness, [request(0.6, "n1", 0.6), request(0.605, "n1", 0.605), grant(0.61, "n1", 1, 0.6)], ""),
         (fairness, [*N1, request(1.2, "n1", 0.6), grant(1.21, "n1", 1, 0.6), grant(1.22, "n1", 2, 0.6)], ""),
         (lock_liveness, [*N1, request(0.65, "n1", 0.65), RELEASE, grant(0.66, "n1", 1, 0.65)], ""),
+        # Messages that arrive at the same instant count in their order.
+        (lock_liveness, [*N1, RELEASE, request(0.65, "n1", 0.65), grant(0.66, "n1", 1, 0.65)], "n1 released"),
+        (lock_liveness, [*N1, WAITING, RETRY, RELEASE, grant(0.66, "n2", 2, 0.62)], "latest request has"),
+        (lock_liveness, [*N1, WAITING, RELEASE, RETRY, grant(0.66, "n2", 2, 0.62)], ""),
         # A copy is no answer to a new request.
         (lock_liveness, [*N1, request(0.7, "n1", 0.7), grant(0.71, "n1", 1, 0.6)], "was not granted in time"),
         (lease_expiry, [*N1, (1.0, *WRITE), (1.1, *WRITE)], ""),
@@ -173,6 +178,19 @@ def test_a_holder_may_drop_only_the_reply_to_a_write_from_before_a_crash(restart
     builder.message(STORE, "n1", Written("ada"), 0.05)
     run = Run(builder.trace(), History([]), {}, None, discover_types(Server), 0.1, {"n1": Server})
     assert responsiveness.check(run).verdict is (Verdict.HOLDS if restarts else Verdict.BROKEN)
+
+
+@pytest.mark.parametrize(("written_at", "verdict"), [(0.051, Verdict.HOLDS), (0.09, Verdict.BROKEN)])
+def test_a_pause_postpones_the_handling_of_a_save_but_does_not_excuse_it(written_at: float, verdict: Verdict) -> None:
+    builder = TraceBuilder((LOCK, "n1", STORE, "ada"), delay=0.001)
+    builder.event("start", "n1", 0.0)
+    builder.message("n1", LOCK, Acquire(0.0), 0.0)
+    builder.message("ada", "n1", Save("x"), 0.02)
+    builder.event("pause", "n1", 0.022)
+    builder.event("resume", "n1", 0.05)
+    builder.message("n1", STORE, Write("x", 1, "ada"), written_at)
+    run = Run(builder.trace(), History([]), {}, None, discover_types(Server), 0.1, {"n1": Server})
+    assert responsiveness.check(run).verdict is verdict
 
 
 def test_the_diagram_has_a_text_description_of_both_runs() -> None:

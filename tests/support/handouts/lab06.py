@@ -163,7 +163,7 @@ CLAIMS = [
                           for crash in events(run, "crash"))),
     Claim("the same node had the previous turn", "two turns in a row", LOCKING,
           lambda run: any(a.dst == b.dst for a, b in pairwise(turns(run)))),
-    Claim("the store has refused that lease's token", "a late refusal", HOLDING, LATE_REFUSAL.is_reached),
+    Claim("if any grant is still valid", "a late refusal", HOLDING, LATE_REFUSAL.is_reached),
     Claim("up to four holders", "four holders write", SYSTEM,
           lambda run: len({write.src for write in events(run, "deliver", "Write")}) == 4),
 ]  # fmt: skip
