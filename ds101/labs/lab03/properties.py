@@ -204,7 +204,7 @@ def probe_accuracy(run: Run) -> CheckResult:
     trace_filter=without_timers,
 )
 def message_complexity(run: Run) -> CheckResult:
-    """A probe has at most HELPERS helpers, and asks none once it has an Ack. Over any 20 rounds, the average running
+    """A probe has at most HELPERS helpers, and asks none once it has an Ack. Over 20 rounds, the average running
     node sends at most 3 messages per round without faults, and at most 3 + 4 * HELPERS with them.
     """
     line = run.analysis(Timeline)

@@ -50,18 +50,18 @@ def _windows(line: Timeline, sends: Sequence[Event]) -> Iterator[tuple[Span, lis
     yield last, [send for send in sends if send.at >= last.begin]
 
 
-def _excess(
-    line: Timeline, rule: Requirement, senders: Sequence[str], window: Span, sends: Sequence[Event], limit: int
-) -> CheckResult | None:
-    """Return a failure if these messages exceed the limit for each round in which one of the senders was running."""
+def _excess(line: Timeline, senders: Sequence[str], window: Span, count: int, limit: int) -> str:
+    """Describe the rate of messages if it exceeds the limit while the senders run. Otherwise, return nothing."""
     spans = [span for node in senders for span in line.up[node] if span.overlaps(window.begin, window.end)]
     rounds = sum(min(span.end, window.end) - max(span.begin, window.begin) for span in spans) / line.period
-    if len(sends) <= limit * (rounds + SPARE_ROUNDS * len(spans)):
-        return None
-    rate, _ = distinguish(len(sends) / max(1.0, rounds), limit, spec=(".1f", ""))
-    who = f"{sends[0].src} sent {sends[0].dst}" if rule is FEW_HEARTBEATS else "the average running node sent"
-    text = f"From {window.begin:.2f} s to {window.end:.2f} s, {who} {rate} messages per round"
-    text += f", but the limit is {limit}.\n{itemized(line.run.trace, sends)}"
+    if count <= limit * (rounds + SPARE_ROUNDS * len(spans)):
+        return ""
+    rate, _ = distinguish(count / max(1.0, rounds), limit, spec=(".1f", ""))
+    return f"{rate} messages per round, but the limit is {limit}"
+
+
+def _failure(rule: Requirement, line: Timeline, window: Span, sends: Sequence[Event], problem: str) -> CheckResult:
+    text = f"From {window.begin:.2f} s to {window.end:.2f} s, {problem}.\n{itemized(line.run.trace, sends)}"
     last_rounds = [send for send in sends if send.at >= sends[-1].at - 2 * line.period]
     return line.failure(rule, text, last_rounds[0].at, sends[-1].at, busiest_handler(line.run.trace, last_rounds))
 
@@ -71,10 +71,10 @@ def excess_heartbeats(line: Timeline) -> CheckResult | None:
     by_link = defaultdict(list)
     for send in _counted_sends(line):
         by_link[send.src, send.dst].append(send)
-    for (node, _), sends in by_link.items():
+    for (node, peer), sends in by_link.items():
         for window, inside in _windows(line, sends):
-            if (failure := _excess(line, FEW_HEARTBEATS, [node], window, inside, MAX_PER_PEER)) is not None:
-                return failure
+            if excess := _excess(line, [node], window, len(inside), MAX_PER_PEER):
+                return _failure(FEW_HEARTBEATS, line, window, inside, f"{node} sent {peer} {excess}")
     return None
 
 
@@ -83,6 +83,6 @@ def excess_probe_messages(line: Timeline) -> CheckResult | None:
     for window, sends in _windows(line, list(_counted_sends(line))):
         is_calm = line.run.faults.undisturbed(window.begin, window.end, settling=WINDOW_ROUNDS * line.period)
         limit = CALM_MESSAGES + (0 if is_calm else MESSAGES_PER_HELPER * line.run.settings["HELPERS"])
-        if (failure := _excess(line, FEW_MESSAGES, line.nodes, window, sends, limit)) is not None:
-            return failure
+        if excess := _excess(line, line.nodes, window, len(sends), limit):
+            return _failure(FEW_MESSAGES, line, window, sends, f"the average running node sent {excess}")
     return None
