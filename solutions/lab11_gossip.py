@@ -61,7 +61,9 @@ counted_twice()
 # | `Look()` | A client reads this node's current value. | `Seen(items)` with a list of strings |
 # | `Gossip(state)` | A node sends its state to a peer. You choose the format, which can combine numbers, strings, Booleans, `None`, lists, tuples, sets and dicts. | None required |
 #
-# Reply to every request, even if it changes nothing. Without faults, the reply must arrive within 30 rounds.
+# All three tasks require availability: a running node replies to every request at once, even during a partition.
+# It never waits for a peer, and it answers `Look` from its own state, which includes every update that it has
+# acknowledged.
 #
 # Your nodes inherit from `Peer` and can use the following:
 #
@@ -106,17 +108,15 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 #
 # <details><summary>Exact rules</summary>
 #
-# The check sends `Tell` requests, some of which repeat an item, to a cluster of up to 60 nodes. It drops a third of the
-# messages between nodes, and later sends `Look` to every node. In all three tasks, a small cluster can have hundreds
-# of updates and stay partitioned for hundreds of rounds. A `Gossip` message may carry a node's whole state.
+# The check sends `Tell` requests, some of which repeat an item, to a cluster of up to 60 nodes, and drops a third of
+# the messages between nodes. In all three tasks, a small cluster can have hundreds of updates and stay partitioned for
+# hundreds of rounds.
 #
-# - *Logarithmic dissemination.* Each item must reach all *n* nodes within 21 + 4⌈log₂ *n*⌉ rounds of the last request,
-#   pause or partition, and each node must list it exactly once.
-# - *Message complexity.* On average, a node may send at most two messages to other nodes per round, including any
-#   replies, and two more for each `Tell` that it receives. The limit also applies while news keeps arriving, and when
-#   no message is lost. Only runs in which the network duplicates, delays or reorders messages are exempt.
-#
-# Push-pull gossip with one peer per round stays within this limit. Flooding each new item to all nodes can exceed it.
+# - *Logarithmic dissemination.* All *n* nodes must list each item, exactly once, within 21 + 4⌈log₂ *n*⌉ rounds of the
+#   last request, pause or partition.
+# - *Message complexity.* Each node may send at most two messages to other nodes per round, averaged over any 30 rounds,
+#   and two more for each `Tell` that it receives. Replies count. Push-pull gossip with one random peer per round is
+#   allowed, but a central hub is not.
 # </details>
 
 
@@ -377,9 +377,8 @@ check("lab11", Tally, seed=seed, size=size)
 # - *Observed-remove semantics.* An item is not in the basket if it was never added, or if each of its additions was
 #   observed by a removal.
 #
-# An acknowledged `Add` or `Remove` takes effect at its own node immediately, and it must survive a crash. You do not
-# have to store what a node learns from gossip. Any string can be an item. Removing an item that the node does not have
-# changes nothing, but you must still reply with `Done`.
+# An acknowledged `Add` or `Remove` must survive a crash. Any string can be an item. Removing an item that the node does
+# not have changes nothing, but you must still reply with `Done`.
 # </details>
 
 

@@ -29,8 +29,8 @@ from ds101.labs.lab10.stages import (
     AVAILABLE,
     AVAILABLE_STAGES,
     CONSISTENT,
+    CONSISTENT_PROGRESS_STAGES,
     CONSISTENT_SAFETY_STAGES,
-    CONSISTENT_STAGES,
     MODEL_CHECK_STAGES,
 )
 from ds101.labs.specification import property_of
@@ -136,7 +136,7 @@ def linearizability(run: Run | View) -> CheckResult:
     hint="What wakes your node up if the replies that it is waiting for never arrive? Which timer is still pending "
     "after it has replied?",
     needs=(CONSISTENT,),
-    stages=CONSISTENT_STAGES,
+    stages=CONSISTENT_PROGRESS_STAGES,
     liveness=True,
 )
 def bounded_response_time(run: Run) -> CheckResult:
@@ -169,7 +169,7 @@ def bounded_response_time(run: Run) -> CheckResult:
     display_name="majority availability",
     hint="How many replies do you wait for, and which ones do you count? How many are guaranteed to arrive?",
     needs=(CONSISTENT,),
-    stages=CONSISTENT_STAGES,
+    stages=CONSISTENT_PROGRESS_STAGES,
     liveness=True,
 )
 def majority_availability(run: Run) -> CheckResult:

@@ -1,5 +1,6 @@
 """The functions that analyze a run of lab11."""
 
+from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
@@ -7,6 +8,7 @@ from typing import NamedTuple
 
 from ds101.checks.related_events import last_inputs
 from ds101.event import Event
+from ds101.event_pairs import fault_intervals
 from ds101.history import Operation
 from ds101.labs.lab11.given import Add, Count, Done, Remove, Seen, Tell
 from ds101.labs.lab11.scenarios import AUDITOR, CONVERGENCE_ROUNDS
@@ -61,12 +63,74 @@ def _is_update(event: Event, items: Container[str]) -> bool:
     return event.type == Count.__name__ or any(value in items for value in event.body.values())
 
 
-def busiest_handler(trace: Trace, sends: Sequence[Event]) -> Event | None:
-    """Return one event of the type whose handler sent most of these messages, none of which is wrong by itself."""
-    by_id = {event.id: event for event in trace}
-    triggers = [by_id[send.cause] for send in sends if send.cause in by_id]
-    counts = Counter(trigger.type for trigger in triggers)
-    return max(triggers, key=lambda trigger: counts[trigger.type], default=None)
+# The requests that a node must answer, and the messages that it may send.
+
+REPLY_ROUNDS = 2  # The task asks for a reply at once. This tolerates a node that sends its replies in its next round.
+WINDOW_ROUNDS = 30
+SPARE_ROUNDS = 6  # Random timers and random peers put more messages into some windows than into others.
+WINDOW_STEP = 10  # The number of rounds by which each window follows the previous one.
+
+
+def overdue_request(run: Run) -> Event | None:
+    """Return the arrival of the first request that a running node left without a reply for `REPLY_ROUNDS`."""
+    patience = REPLY_ROUNDS * period_of(run)
+    waiting: dict[str, Event] = {}  # By the address of the call.
+    running_since = dict.fromkeys(run.classes, 0.0)  # This leaves out the nodes that are paused.
+    for event in run.trace:
+        for arrival in waiting.values():
+            if event.at > max(arrival.at, running_since.get(arrival.node, event.at)) + patience:
+                return arrival
+        if event.kind == "deliver" and "." in event.src:
+            waiting[event.src] = event
+        elif event.kind == "send":
+            waiting.pop(event.dst, None)
+        elif event.kind == "crash":
+            waiting = {call: arrival for call, arrival in waiting.items() if arrival.node != event.node}
+        elif event.kind == "pause":
+            running_since.pop(event.node, None)
+        elif event.kind in ("resume", "restart"):
+            running_since[event.node] = event.at
+    return None
+
+
+def precedes(update: Operation, read: Operation) -> bool:
+    """Return whether the node of a read had acknowledged an update before the read began."""
+    return update.node == read.node and update.outcome == "ok" and (update.ended or 0.0) <= read.began
+
+
+class TrafficWindow(NamedTuple):
+    """The messages of `WINDOW_ROUNDS` rounds, and the rounds, requests and received messages that pay for them."""
+
+    begin: float
+    sends: Sequence[Event]
+    rounds: float
+    tells: Counter[str]  # By node.
+    received: Counter[str]  # By node.
+
+
+def traffic_windows(run: Run, sends: Sequence[Event]) -> Iterator[TrafficWindow]:
+    """Yield overlapping windows that cover a run, so that a calm period cannot make up for a faulty one."""
+    period = period_of(run)
+    times = [send.at for send in sends]
+    tells = [operation for operation in run.history if isinstance(operation.request, Tell)]
+    delivered = {event.cause for event in run.trace if event.kind == "deliver"}
+    pauses = fault_intervals(run.trace.events, "pause")
+    for first_round in range(0, int(run.ended_at / period) + 1, WINDOW_STEP):
+        begin = first_round * period
+        end = begin + WINDOW_ROUNDS * period
+        since = (
+            begin - WINDOW_ROUNDS * period
+        )  # The messages for a request or after a pause may be sent a little later.
+        # A node that resumes replies to all the messages that have been waiting for it.
+        paused = sum(pause.ended_at - pause.begin.at for pause in pauses if since <= pause.ended_at <= end)
+        recent = sends[bisect_left(times, since) : bisect_left(times, end)]
+        yield TrafficWindow(
+            begin,
+            sends[bisect_left(times, begin) : bisect_left(times, end)],
+            WINDOW_ROUNDS + SPARE_ROUNDS + paused / period,
+            Counter(tell.node for tell in tells if since <= tell.began <= end),
+            Counter(send.dst for send in recent if send.id in delivered),
+        )
 
 
 # A reference model of the observed-remove set, which derives what each read must return from a run's trace.

@@ -2,12 +2,13 @@
 
 from ds101.checks.related_events import last_event
 from ds101.history import Operation
-from ds101.labs.lab11.analysis import about_read, busiest_handler
+from ds101.labs.lab11.analysis import SPARE_ROUNDS, about_read
 from ds101.labs.lab11.given import Add, Count, Done, Look, Remove, Seen, Tell, Total
 from ds101.labs.lab11.scenarios import CONVERGENCE_ROUNDS, LONG_PERIOD, MAX_MESSAGES, dissemination_rounds
 from ds101.labs.ladders import Example, Ladder
 from ds101.labs.ladders.example import NodesOf
 from ds101.labs.ladders.headlines import mismatch, shown
+from ds101.labs.stages.analysis.message_cost import busiest_handler, itemized
 from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.text import distinguish
@@ -140,10 +141,11 @@ def gossips(example: Example) -> None:
         about = [last_event(example.world.trace.events, kind=kind, node="n1") for kind in ("fire", "start")]
         example.fail(f"No node sent a message to a peer in the last {CONVERGENCE_ROUNDS} rounds.", about=about)
     per_node = len(sends) / len(nodes)
-    if per_node > MAX_MESSAGES * (CONVERGENCE_ROUNDS + 2):  # This allows for a partial round at each end.
+    if per_node > MAX_MESSAGES * (CONVERGENCE_ROUNDS + SPARE_ROUNDS + 1):  # As in the graded check, with one Tell.
         average, _ = distinguish(per_node / CONVERGENCE_ROUNDS, MAX_MESSAGES, spec=(".1f", ""))
         example.fail(
-            f"The nodes averaged {average} messages per round, but the limit is {MAX_MESSAGES}.",
+            f"The nodes averaged {average} messages per round, but the limit is {MAX_MESSAGES}.\n"
+            f"{itemized(example.world.trace, sends)}",
             about=busiest_handler(example.world.trace, sends),
         )
 

@@ -8,6 +8,7 @@ from random import Random
 from ds101.history import Call
 from ds101.labs.lab11.given import Add, Count, Look, Remove, Tell
 from ds101.labs.lab_system import LabSystem
+from ds101.labs.stages.fault_series import fault_series
 from ds101.model.messages import Message
 from ds101.trials import Trial, Turn
 from ds101.trials.fault_event import FaultEvent
@@ -15,9 +16,11 @@ from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
     BLACKOUT,
     CRASH,
+    CRASH_BUSIEST,
     CRASHES,
     DELAY,
     DUPLICATION,
+    ISOLATE_BUSIEST,
     LOSS,
     PARTITION,
     PARTITIONS,
@@ -39,10 +42,10 @@ from ds101.world.faults import ANY_NODE
 SHORT_PERIOD = 0.05  # seconds
 LONG_PERIOD = 0.4  # seconds
 CONVERGENCE_ROUNDS = 30
-REPLY_TIMEOUT = CONVERGENCE_ROUNDS * LONG_PERIOD  # With either period, a client that waits this long is owed a reply.
-MAX_MESSAGES = 2  # The average number of messages that a node may send per round.
+REPLY_TIMEOUT = CONVERGENCE_ROUNDS * LONG_PERIOD  # With either period, even a slow reply arrives in this time.
+MAX_MESSAGES = 2  # The number of messages that each node may send per round, averaged over time.
 AUDITOR = "late"  # The client that reads every node at the end. Earlier replay lines contain this name.
-PATIENT_CLIENT = "patient"  # This client waits for `CONVERGENCE_ROUNDS` rounds, and must get every reply.
+PATIENT_CLIENT = "patient"  # This client waits for `CONVERGENCE_ROUNDS` rounds.
 CLIENT_TIMEOUT = 0.5  # seconds
 MAX_SMALL_CLUSTER = 16  # In a larger one, many further rounds could exceed the limits on traffic.
 CONSTANT_LOSS = FaultEvent(0.0, "one link", (ANY_NODE, ANY_NODE, ("loss", 0.33)))
@@ -202,6 +205,7 @@ MANY_ROUNDS = 520
 LONG_STRING = 260 * "z"
 
 FEW_UPDATES = 3
+VISITS = 6  # The number of clients that come during lasting faults, and again just before those end.
 CLIENTS = 10  # With this many, even the largest batch of requests is done within one phase.
 PHASE = 4 * LONG_PERIOD  # Long rounds keep the number of large messages small.
 
@@ -225,11 +229,11 @@ def distinct_additions(random: Random, count: int) -> list[Message]:
     return [Add(item) for item in _distinct_strings(random, count)]
 
 
-def backlog(task: Task, updates: Updates, random: Random) -> LabSystem:
+def backlog(task: Task, updates: Updates, seconds: float, random: Random) -> LabSystem:
     """Two nodes, one of which receives hundreds of updates during a partition."""
     busy, other = random.sample(("n1", "n2"), 2)
     during = {busy: updates(random, MANY_UPDATES), other: updates(random, FEW_UPDATES)}
-    return _partitioned(task(random, 2), [{}, during], seconds=PHASE)
+    return _partitioned(task(random, 2), [{}, during], seconds)
 
 
 def burst(task: Task, updates: Updates, random: Random) -> LabSystem:
@@ -268,6 +272,37 @@ def split_in_half(task: Task, updates: Updates, random: Random) -> LabSystem:
     end = round(PHASE + random.uniform(70, 110) * LONG_PERIOD, 6)
     partition = begin_and_end(PHASE, end, "partition", sorted(nodes[:2]), sorted(nodes[2:]))
     return replace(system, fixed_faults=[*system.fixed_faults, *partition])
+
+
+def lasting_faults(task: Task, updates: Updates, sizes: Sequence[int], rounds: int, random: Random) -> LabSystem:
+    """Clients that update and read throughout a series of short faults and then a long partition, up to its end.
+
+    At first, every node is alone, and only one of them has clients. That node restarts if the task permits crashes.
+    It is alone again during the long partition, which also divides the other nodes.
+    """
+    system = task(random, random.choice(sizes))
+    nodes = system.names
+    first = random.choice(nodes)
+    end = rounds * LONG_PERIOD
+    faults = list(begin_and_end(0.0, PHASE, "partition", *([node] for node in nodes), number=1))
+    kinds = [*PARTITIONS, ISOLATE_BUSIEST, PAUSE]
+    if system.crashable:
+        faults += begin_and_end(0.3 * PHASE, 0.4 * PHASE, "crash", first, number=2)
+        kinds += [CRASH, CRASH_BUSIEST]
+    faults += fault_series(random, kinds, nodes, Window(PHASE, end / 3, LONG_PERIOD), length=(1, 6), gap=(0.5, 3))
+    lasting = Window(end / 3, end, LONG_PERIOD)
+    others = [node for node in nodes if node != first]
+    faults += begin_and_end(lasting.begin, lasting.end, "partition", [first], others, number=3)
+    faults += renumbered(random.choice((*PARTITIONS, ISOLATE_BUSIEST)).draw(random, nodes, lasting), 3)
+
+    visits = [(at, first) for at in (0.1 * PHASE, 0.5 * PHASE, end - PHASE)]
+    visits += [(random.uniform(PHASE, end), random.choice(nodes)) for _ in range(VISITS)]
+    visits += [(end - PHASE, node) for node in random.sample(others, min(VISITS, len(others)))]
+    workload = {}
+    for number, ((at, node), update) in enumerate(zip(visits, updates(random, len(visits)), strict=True), 1):
+        requests = [Look(), update, Look(), *_removals(number % 2 * [update])]
+        workload[f"c{number}"] = [TimedCall(node, request, CLIENT_TIMEOUT, at=round(at, 6)) for request in requests]
+    return replace(_scripted(system, []), fixed_workload=workload, fixed_faults=[*system.fixed_faults, *faults])
 
 
 def idle_after_restart(task: Task, updates: Updates, random: Random) -> LabSystem:

@@ -6,8 +6,23 @@ import pytest
 
 from autograder.mutants import mutant_named, reference
 from ds101 import Call, on
-from ds101.labs.lab11 import LAB, Add, Count, Done, Gossip, Look, Peer, Remove, Round, Seen, Tell, counted_twice, spread
-from ds101.labs.lab11.analysis import expectations, format_items
+from ds101.labs.lab11 import (
+    LAB,
+    Add,
+    Count,
+    Done,
+    Gossip,
+    Look,
+    Peer,
+    Remove,
+    Round,
+    Seen,
+    Tell,
+    Total,
+    counted_twice,
+    spread,
+)
+from ds101.labs.lab11.analysis import expectations, format_items, overdue_request
 from ds101.labs.lab11.properties import (
     add_wins,
     counter_convergence,
@@ -43,6 +58,66 @@ def test_a_node_may_send_two_messages_per_round_but_not_three(per_round, verdict
     assert message_complexity.check(run_of(Chatty)).verdict is verdict
 
 
+def test_a_calm_period_does_not_make_up_for_the_messages_during_a_partition():
+    class Anxious(Rumor):
+        def gossip(self, timer):
+            for _ in range(3 if self.now() < 3.0 else 0):
+                self.broadcast(Gossip({}))
+            self.set_timer(timer, after=self.PERIOD)
+
+    assert message_complexity.check(run_of(Anxious, fault=PARTITION)).headline.splitlines() == [
+        "In the 30 rounds that began at 0.00 s, n1 sent 87 messages, but its limit was 60.",
+        "87 × `Gossip`, sent by the timer `Round`",
+    ]
+
+
+def test_a_node_may_reply_to_all_the_gossip_that_waited_during_its_pause():
+    class PushPull(Rumor):
+        def listen(self, gossip, peer):
+            if gossip.state is not None:
+                self.send(peer, Gossip(None))
+
+    faults = FaultSchedule(tuple(begin_and_end(0.0, 20.0, "pause", "n1")), 20.0)
+    trial = Trial(2, faults=faults, settings={"PERIOD": Peer.PERIOD}, settle=3.0)
+    assert message_complexity.check(trial.run(PushPull, watch=False)).verdict is Verdict.HOLDS
+
+
+class Deferring(Tally):
+    """A counter that acknowledges a count only when the next gossip arrives."""
+
+    client = None
+
+    def count(self, count, client):
+        self.client = client
+
+    def listen(self, gossip, peer):
+        if self.client:
+            self.send(self.client, Done())
+        self.client = None
+
+
+def test_a_reply_is_due_during_a_partition():
+    result = counter_convergence.check(run_of(Deferring, Call("n1", Count(0), 3.0), fault=PARTITION))
+    assert result.headline == "n1 received Count at 0.00 s, and had not replied two rounds later."
+
+
+@pytest.mark.parametrize(("outage", "is_overdue"), [("pause", True), ("crash", False)])
+def test_a_pause_postpones_a_reply_and_only_a_crash_excuses_it(outage, is_overdue):
+    faults = (*begin_and_end(0.0, 3.0, *PARTITION), *begin_and_end(0.1, 1.0, outage, "n1", number=2))
+    workload = {"ada": [Call("n1", Count(0), 0.5)]}
+    trial = Trial(2, workload=workload, faults=FaultSchedule(faults, 3.0), settings={"PERIOD": Peer.PERIOD}, settle=1.0)
+    assert (overdue_request(trial.run(Deferring, watch=False)) is not None) is is_overdue
+
+
+def test_a_total_includes_the_counts_that_its_own_node_has_acknowledged():
+    class Lagging(Tally):
+        def show(self, look, client):
+            self.send(client, Total(5 if self.now() > 2.0 else 0))
+
+    result = counter_convergence.check(run_of(Lagging, Call("n1", Count(5)), Call("n1", Look()), fault=PARTITION))
+    assert result.headline == "n1 reports 0, but the acknowledged counts add up to 5."
+
+
 def test_news_that_does_not_spread_breaks_dissemination():
     assert dissemination.check(run_of(Rumor, Call("n1", Tell("fire")))).verdict is Verdict.HOLDS
     result = dissemination.check(run_of(Silent, Call("n1", Tell("fire"))))
@@ -66,9 +141,10 @@ def test_a_basket_that_never_acknowledges_a_removal_earns_no_points_for_removals
     calls = [Call("n2", Add("milk")), Call("n1", Add("tea")), Call("n2", Look()), Call("n1", Remove("tea"))]
     assert observed_remove.check(run_of(Basket, *calls, fault=PARTITION)).verdict is Verdict.HOLDS
     result = observed_remove.check(run_of(Taciturn, *calls, fault=PARTITION))
-    assert (result.verdict, result.headline) == (Verdict.INCONCLUSIVE, "No removal was acknowledged.")
+    assert (result.verdict, result.headline) == (Verdict.BROKEN, UNANSWERED_REMOVAL)
 
 
+UNANSWERED_REMOVAL = "n1 received Remove at 0.01 s, and had not replied two rounds later."
 PARTITION = ("partition", ["n1"], ["n2"])
 ADD, REMOVE, READ = Call("n1", Add("tea")), Call("n2", Remove("tea"), after=1.0), Call("n2", Look(), after=0.5)
 

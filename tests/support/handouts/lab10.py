@@ -13,6 +13,7 @@ from ds101.trials.scales import STRING_FAMILIES
 from handouts import Claim
 
 CONSISTENT = (LINEARIZABILITY, edit.RESPONSE_TIME, MAJORITY_AVAILABILITY)
+PROGRESS = (edit.RESPONSE_TIME, MAJORITY_AVAILABILITY)
 AVAILABLE = (edit.AVAILABILITY, CONVERGENCE, NO_LOST_WRITES, edit.NO_OBSOLETE_SIBLINGS)
 KINDS = {"Read": CONSISTENT, "Write": CONSISTENT, "Get": AVAILABLE, "Put": AVAILABLE}
 SIZES = (3, 4, 5)
@@ -170,6 +171,16 @@ def has_long_partition(n, run):
     return len(run.classes) == n and any(fault.ended_at - fault.begin.at > 69 * PERIOD for fault in partitions)
 
 
+def answers_late_in_outage(kind, run):
+    """Return whether one of five nodes had to answer such a request after five seconds in the minority."""
+    arrivals = [request.arrival for request in received(run, kind)]
+    return len(run.classes) == 5 and any(
+        not any(run.faults.has_majority(event.dst, event.at - ago, event.at - ago) for ago in range(6))
+        for event in arrivals
+        if event.at > 5
+    )
+
+
 def reuses_context(run):
     return any(len({put.client for put in puts}) < len(puts) for puts in replacements(run.history).values())
 
@@ -224,6 +235,10 @@ CLAIMS = [
     ),
     *(claim("three, four or five", f"siblings from all {n} nodes", AVAILABLE, has_siblings_from_all, n) for n in SIZES),
     *(claim("for any length of time", f"a long partition of {n}", AVAILABLE, has_long_partition, n) for n in SIZES),
+    *(
+        claim("for any length of time", f"a {kind} late in an outage", properties, answers_late_in_outage, kind)
+        for kind, properties in {**KINDS, "Read": PROGRESS, "Write": PROGRESS}.items()
+    ),
     claim("Keys and values may be any strings", "registers with all strings", CONSISTENT, returns_all_strings),
     claim("Keys and values may be any strings", "siblings with all strings", AVAILABLE, returns_all_strings),
     claim("every node holds a replica of every key", "five nodes have 20 keys", AVAILABLE, has_many_keys),
@@ -232,4 +247,3 @@ CLAIMS = [
     claim("Covering is transitive", "a replacement is replaced", AVAILABLE, replaces_replacement),
     claim("Two writes may have the same value", "two siblings are equal", AVAILABLE, repeats_value),
 ]
-UNTESTED = {"at most 0.2 s": "This follows from the bound on delays."}

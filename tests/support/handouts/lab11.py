@@ -14,6 +14,7 @@ from autograder.mutants.lab11 import (
     SEND,
     START,
 )
+from ds101.event_pairs import fault_intervals
 from ds101.labs.lab11 import Add, Count, Look, Remove, Tell
 from ds101.labs.lab11.analysis import period_of
 from handouts import Claim
@@ -22,7 +23,7 @@ RUMOR, BASKET = (DISSEMINATION, COMPLEXITY), (ADD_WINS, OBSERVED_REMOVE)
 PROPERTIES = {Tell: RUMOR, Count: (CONVERGENCE,), Add: BASKET, Remove: BASKET}  # By the kind of update.
 DURABLE = (Count, Add, Remove)
 HUNDREDS, SIXTY, ELEVEN = "a small cluster can have hundreds of updates", "up to 60 nodes", "at most 11 nodes"
-LIMIT, REPLY = "at most two messages to other nodes per round", "Without faults, the reply must arrive within 30 rounds"
+LIMIT, REPLY = "at most two messages to other nodes per round", "a running node replies to every request at once"
 bug = partial(listed, "lab11", alone=True)
 
 
@@ -70,6 +71,16 @@ def removes_remote_items_after_restart(run):
     calls = [call.request for call in run.history if call.node == restart.node and restart.at < call.began < heal.at]
     pairs = pairwise(calls)
     return len({then.item for first, then in pairs if first == Look() and isinstance(then, Remove)} & remote) >= 4
+
+
+def is_served_late_in_partition(n, kind, run):
+    """Return whether such a request and a read were served after a partition had lasted for over 25 rounds."""
+    partitions = fault_intervals(run.trace.events, "partition")
+    late = [(fault.begin.at + 25 * period_of(run), fault.ended_at) for fault in partitions]
+    return len(run.classes) == n and all(
+        any(begin < call.began < end for begin, end in late for call in served(request, run))
+        for request in (kind, Look)
+    )
 
 
 def has_steady_news(run):
@@ -176,6 +187,15 @@ CLAIMS = [
         for kind in PROPERTIES
     ),
     *(claim(REPLY, "hundreds of clients wait for {}", kind, has_many_clients) for kind in PROPERTIES),
+    *(
+        claim(
+            "even during a partition",
+            "the largest cluster gets {} and Look late in a partition",
+            kind,
+            partial(is_served_late_in_partition, 60 if kind is Tell else 11),
+        )
+        for kind in PROPERTIES
+    ),
     Claim(
         REPLY,
         "the final read follows a restart",
@@ -218,7 +238,7 @@ CLAIMS = [
         for kind in DURABLE
     ),
     Claim(
-        "The limit also applies while news keeps arriving",
+        "two more for each Tell that it receives",
         "news arrives for 40 rounds",
         RUMOR,
         has_steady_news,
@@ -233,7 +253,7 @@ CLAIMS = [
         ),
     ),
     Claim(
-        "and when no message is lost",
+        "Replies count",
         "different news at every node, without loss",
         RUMOR,
         lambda run: not events(run, "drop") and {call.node for call in served(Tell, run)} == set(run.classes),
