@@ -766,8 +766,6 @@ MOST_ENTRIES = 2
 MAX_WRITES = 60  # A design may keep a tail of applied entries, so a state that still grows gets this many writes.
 PACE = INTERVAL / 4  # The time between two writes.
 COMPACT_LADDER = Ladder("CompactStore", nodes=partial(_cast, "CompactStore", [Supporter] * 2, most=MOST_ENTRIES))
-# The graded trials measure only growth, so they also accept a node that compacts its log much later.
-_compaction_step = partial(COMPACT_LADDER.step, assumes="a node compacts its log soon after MOST_ENTRIES entries")
 
 
 def _call(example: Example, request: Request, value: str | None) -> None:
@@ -839,7 +837,8 @@ def _install(example: Example, snapshot: InstallSnapshot) -> None:
     _expect(example, "n2", snapshot, AppendReply(snapshot.term, True, snapshot.last_included_index))
 
 
-@_compaction_step
+# The graded trials measure only growth. A design that compacts much later fails this step before any other.
+@partial(COMPACT_LADDER.step, assumes="a node compacts its log before it holds a few dozen applied entries")
 def compacts(example: Example) -> None:
     """Replace applied entries with a snapshot.
 
@@ -850,7 +849,7 @@ def compacts(example: Example) -> None:
     example.require(not growth, growth, about=_last_commit(example))
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def restores(example: Example) -> None:
     """Restore the snapshot after a restart.
 
@@ -863,7 +862,7 @@ def restores(example: Example) -> None:
     _call(example, Request("bob", 2, "x"), "b")
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def restores_deduplication(example: Example) -> None:
     """Keep the deduplication table in the snapshot.
 
@@ -874,7 +873,7 @@ def restores_deduplication(example: Example) -> None:
     _call(example, Request("bob", 3, "x"), "b")
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def accepts_overlap(example: Example) -> None:
     """Accept entries that begin before your snapshot.
 
@@ -896,7 +895,7 @@ def accepts_overlap(example: Example) -> None:
         _expect(example, "n2", message, *(AppendReply(term, True, index) for index in indexes))
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def compacts_as_follower(example: Example) -> None:
     """Compact the log on followers too.
 
@@ -914,7 +913,7 @@ def compacts_as_follower(example: Example) -> None:
     example.require(not _describe_growth(sizes), _describe_growth(sizes), about=deliveries(example, AppendEntries)[-1:])
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def sends_snapshot(example: Example) -> None:
     """Send the snapshot to a follower that needs it.
 
@@ -924,7 +923,7 @@ def sends_snapshot(example: Example) -> None:
     _obtain_snapshot(example, 16)
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def installs(example: Example) -> None:
     """Install a leader's snapshot.
 
@@ -943,7 +942,7 @@ def installs(example: Example) -> None:
         _call(example, Request("bob", 3, "x"), "b")
 
 
-@_compaction_step
+@COMPACT_LADDER.step
 def ignores_old_snapshots(example: Example) -> None:
     """Do not install an outdated snapshot.
 
