@@ -53,21 +53,11 @@ sold_twice()
 # - A crashed server may also stay down permanently. That fault counts as ended once the view service has removed the
 #   server.
 # - A client has one request at a time. It sends the request to *all* servers once per period, until it gets a reply or
-#   gives up and moves on to its next request. An abandoned request may take effect once, or never. If no server has
-#   replied to it, it may even take effect after the client's next request, although it is simpler to discard it then.
+#   gives up and moves on to its next request. An abandoned request may take effect once, or never.
+# - A deadline counts from the last fault or change of view, even for a request that was already waiting.
 #
 # The view service may replace a healthy server at any time, so no timeout can tell a primary that it is still in
 # charge. Task 2 lists what the view service promises about a failover.
-#
-# <details><summary>Deadlines</summary>
-#
-# Each task has a deadline of 10 periods. The checks time only the requests of a final client, `audit`, which starts
-# after all faults have ended. The 10 periods begin when this client submits a request or a retry to the gateway, and
-# the gateway's automatic retries do not restart them. If the view changes while the request is waiting, they begin
-# again when the view service announces the new view, which may be before your server hears of it. The client
-# `audit` also retries each client's latest request that still has no reply, one at a time. Otherwise, requests that
-# have been waiting since an outage are not timed themselves, but they can delay the ones that are.
-# </details>
 
 # %% [markdown]
 # ## The API
@@ -120,15 +110,10 @@ from ds101.labs.lab09 import Ack, Forward, Installed, Reply, Request, Server, Tr
 #
 # <details><summary>Exact rules</summary>
 #
-# - *Exactly-once semantics.* Every reply has the correct value, and a put or append takes effect at most once. A retry
-#   of a client's latest put or append gets the same reply as the original. A retry of a get may return either the
-#   original or the current value. You may ignore a request if you have executed a later one from the same client.
+# - *Exactly-once semantics.* Every reply has the correct value, and a request takes effect at most once. A retry of a
+#   client's latest request gets the same reply as the original. You may ignore a superseded request.
 # - *Primary-only service.* A server replies only if `self.view` names it as the primary. Once all faults have ended,
 #   the primary answers every request within 10 periods.
-#
-# For a superseded request, `execute` can return the saved reply to the client's later request, with the later request's
-# `seq`. It may also return `None`, because the checks never call `execute` directly. In that case, every caller must
-# test for `None` and send no reply. Never combine a superseded request's `seq` with the result of another request.
 # </details>
 
 
@@ -263,18 +248,12 @@ check("lab09", Store, seed=seed, size=size)
 #
 # - *Durability.* An acknowledged write is visible to all later requests, even after a failover, until a put replaces
 #   it.
-# - *No split brain.* A server replies only while `self.view` names it as the primary, except to repeat a reply or to
-#   finish a request that it received as the primary before the next primary learned of its promotion. A deposed
-#   primary never answers a request, even a get, that a client first sent after that moment. If the server becomes the
-#   primary again in a later view, it may answer such requests in that view.
+# - *No split brain.* A server replies only while `self.view` names it as the primary. A deposed primary never answers a
+#   request, even a get, that was first sent after its successor took over.
 # - *Linearizability.* Every request takes effect at a single instant between its first attempt and its reply. The
 #   exactly-once semantics of Task 1 also hold when a retry reaches the new primary.
-# - *Availability.* When there are no faults and the view does not change, the primary answers every request within 10
-#   periods. There are at most 13 clients, but they keep abandoning requests and sending new ones during an outage. Your
-#   queue may therefore hold dozens of requests afterward, and forwarding only one per period can be too slow.
-#
-# These rules apply to reads too. The primary cannot answer a get on the strength of a lease, because the view service
-# does not wait for one to expire, and the backup cannot reply as it would in chain replication.
+# - *Availability.* Once all faults have ended, the primary answers every request within 10 periods. An outage can leave
+#   dozens of requests waiting, so forwarding only one per period is too slow.
 # </details>
 
 
@@ -425,8 +404,8 @@ operate("lab09", Replica)
 #
 # <details><summary>Exact rules</summary>
 #
-# - *Backup recovery.* When there are no faults and the view does not change, the backup calls `self.ready()` within 10
-#   periods, even if no client is active. The primary still answers every request within 10 periods.
+# - *Backup recovery.* Once all faults have ended, the backup calls `self.ready()` within 10 periods, even if no client
+#   is active. The primary still answers every request within 10 periods.
 # - *Deduplication after state transfer.* A put or append takes effect at most once, and a retry gets the same reply
 #   from every later primary.
 # - *Linearizability across views.* Durability, no split brain and linearizability, as defined in Task 2, hold through

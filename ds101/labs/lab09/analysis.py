@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from math import inf
 from operator import itemgetter
 from typing import NamedTuple
@@ -17,8 +17,8 @@ from ds101.checks.result import CheckResult, Requirement, broken, holds
 from ds101.event import NOT_KEPT, Event
 from ds101.history import Operation
 from ds101.labs.lab09.given import VIEW_SERVICE, Request, View
-from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, Perform, Repeat, Resume, Suspect
-from ds101.labs.lab09.scenarios import DEADLINE, PERIOD
+from ds101.labs.lab09.harness import AUDITOR, DATA_LOST, GATEWAY, PATIENT, Perform, Repeat, Resume, Suspect
+from ds101.labs.lab09.scenarios import DEADLINE, PERIOD, SETTLING_TIME
 from ds101.labs.stages import Aim, RequiredEvidence
 from ds101.trace import Trace
 from ds101.trials import Run
@@ -221,7 +221,9 @@ def _servers_in(events: Sequence[Event]) -> set[str]:
 
 def inputs_of(events: Sequence[Event], reply: Event) -> list[Event]:
     """Return what a server had last received from other servers when it replied, beginning with its time as backup."""
-    return last_inputs(events, reply.node, _servers_in(events), until=reply.at)[::-1]
+    # Times cannot tell which messages came earlier, because a server handles its backlog in one instant after a pause.
+    earlier = list(takewhile(lambda event: event.id not in (reply.cause, reply.id), events))
+    return sorted(last_inputs(earlier, reply.node, _servers_in(events)), key=earlier.index)
 
 
 def view_change(events: Sequence[Event], server: str | None, number: int) -> Event | None:
@@ -267,7 +269,7 @@ def describe_unready_backup(events: Sequence[Event], view: View) -> tuple[str, A
         answer = last_event(in_view, kind="deliver", src=view.backup, dst=view.primary)
         return f"{backup} received nothing from the primary, and {missing}", [tick, answer, at_primary]
     # A call in view 0, or a second one in any view, sends no heartbeat, so only the message's timing is known.
-    is_early = at_backup is not None and received.at < at_backup.at
+    is_early = at_backup is not None and events.index(received) < events.index(at_backup)
     timing = " while it was still in an earlier view" if is_early else ""
     return f"{backup} received {received.type}{timing}, and {missing}", [received, tick, at_primary]
 
@@ -373,7 +375,7 @@ def unauthorized_replies(run: Run, found: Sequence[Exchange]) -> Iterator[tuple[
             if is_copy or (server, incarnation) in exchange.primaries:
                 continue
             if view and view.primary != server:
-                earlier = [other for other in run.trace.events if other.at <= at]
+                earlier = run.trace.events[: run.trace.events.index(event)]
                 yield (
                     at,
                     PRIMARY_ONLY,
@@ -392,15 +394,18 @@ def unauthorized_replies(run: Run, found: Sequence[Exchange]) -> Iterator[tuple[
 
 
 def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, RequirementByTask, str, About]]:
-    """Find calls of the audit that waited too long, although there were no faults and the view did not change."""
+    """Find timed calls that waited too long, although there were no faults and the view did not change."""
     changes = [event for event in run.trace if event.kind == "log" and event.node == VIEW_SERVICE]
     if changes and changes[-1].detail == DATA_LOST:
         return
     if run.down and _latest_view(run.trace.events).primary in (None, *run.down):
         return  # The view service cannot replace a server that stays down, because no backup is ready.
     for call in run.history:
-        if call.client == AUDITOR and call.ended is not None:
-            times = [call.began, *(event.at for event in changes if call.began < event.at < call.ended), call.ended]
+        is_patient = call.client.startswith(PATIENT)
+        if (call.client == AUDITOR or is_patient) and call.ended is not None:
+            # A fault postpones the deadline of a request that is waiting. The auditor calls only after the faults.
+            start = max(call.began, run.last_fault_at + SETTLING_TIME) if is_patient else call.began
+            times = [start, *(event.at for event in changes if start < event.at < call.ended), call.ended]
             for begin, end in pairwise(times):
                 if end - begin <= DEADLINE * PERIOD:
                     continue
@@ -421,7 +426,9 @@ def missed_deadlines(run: Run, _: Sequence[Exchange]) -> Iterator[tuple[float, R
                     yield end, BECOMES_READY, f"{happened} {context}.", about
                 elif isinstance(call.request, Perform | Resume):
                     request = "the retries of a request that had no reply yet"
-                    if isinstance(call.request, Perform):
+                    if is_patient:
+                        request = f"the request that {call.client} kept retrying"
+                    elif isinstance(call.request, Perform):
                         request = f"a new {call.request.op} request"
                     yield (
                         end,

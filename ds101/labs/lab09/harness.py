@@ -7,6 +7,7 @@ from ds101.model.node import Node, on
 # The gateway, which numbers the clients' operations and retries them at all servers.
 
 GATEWAY, AUDITOR = "n2", "audit"
+PATIENT = "patient"  # A client whose name begins with this makes as many attempts as the auditor, and is timed too.
 ATTEMPTS, AUDIT_ATTEMPTS = 8, 20
 MAX_REDELIVERED = 6
 
@@ -73,7 +74,7 @@ class Gateway(Node):
             # A gap in the numbers is what the servers see when all copies of an abandoned request are lost.
             seq = (earlier[-1].seq if earlier else 0) + self.random.choice((1, 1, 1, 1, 2, 9))
             earlier.append(Request(client, seq, operation.op, operation.key, operation.value))
-        self.waiting[client] = caller, AUDIT_ATTEMPTS if client == AUDITOR else ATTEMPTS
+        self.waiting[client] = caller, AUDIT_ATTEMPTS if client == AUDITOR or client.startswith(PATIENT) else ATTEMPTS
         self.attempt(Retry(client))
 
     @on(Resume)

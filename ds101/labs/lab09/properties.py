@@ -65,9 +65,7 @@ def durability(run: Run) -> CheckResult:
     " from answering, even for a get?",
 )
 def no_split_brain(run: Run) -> CheckResult:
-    """A server answers only as the primary, and never a request that began after its successor took over. It may still
-    repeat a reply, or finish a request that it received as the primary before that takeover.
-    """
+    """A server answers only as the primary, and never a request that began after its successor took over."""
     return verdict(run, unauthorized_replies)
 
 

@@ -1,19 +1,21 @@
 """The checks of lab 9 on handwritten runs, its view service, and its pictures."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 
 from autograder.mutants import reference
 from ds101 import Call, Simulation, on
-from ds101.labs.lab09 import Request, Server, View, analysis, plot_failover, sold_twice
+from ds101.labs.lab09 import Ack, Forward, Reply, Request, Server, Transfer, View, analysis, plot_failover, sold_twice
 from ds101.labs.lab09.analysis import READS_BACK, Answer, Exchange, lost_writes, repeated_writes, unauthorized_replies
-from ds101.labs.lab09.harness import AUDITOR, GATEWAY, Perform, Resume, Suspect
+from ds101.labs.lab09.given import VIEW_SERVICE, ViewUpdate
+from ds101.labs.lab09.harness import AUDITOR, GATEWAY, PATIENT, Perform, Resume, Suspect
 from ds101.labs.lab09.properties import availability
 from ds101.labs.lab09.stages import cluster_of
 from ds101.labs.stages.trial_runner import check_run
 from ds101.trace import Event, Trace
-from ds101.trials import Trial
+from ds101.trials import TraceBuilder, Trial
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict
@@ -121,6 +123,48 @@ def test_the_audit_requires_a_reply_to_each_request_that_an_outage_left_unanswer
     audit = {AUDITOR: [Call(GATEWAY, Resume(), 1.0)] * 3}
     trial = Trial(None, workload=workload, faults=faults, settings=settings, settle=0.3, audit=audit)
     assert availability.check(trial.run(cluster_of(server, settings))).verdict is verdict
+
+
+class NeverRepeats(Store):
+    @on(Request)
+    def serve(self, request, sender):
+        if request.client not in self.latest:
+            super().serve(request, sender)
+
+
+@pytest.mark.parametrize(("server", "verdict"), [(Store, Verdict.HOLDS), (NeverRepeats, Verdict.BROKEN)])
+def test_a_request_that_began_during_an_outage_must_be_answered_after_it(server, verdict):
+    settings = {"SERVERS": ("n3",), "BACKUPS": "never"}
+    faults = FaultSchedule(tuple(begin_and_end(0.2, 0.4, "one-way partition", ["n3"], [GATEWAY])), 0.4)
+    workload = {PATIENT: [Call(GATEWAY, Perform("put", "x", "1"), 1.0, after=0.3)]}
+    trial = Trial(None, workload=workload, faults=faults, settings=settings)
+    assert availability.check(trial.run(cluster_of(server, settings))).verdict is verdict
+
+
+def at_one_instant(builder):
+    return [replace(event, at=1.0) for event in builder.trace()]
+
+
+def test_a_reply_is_explained_by_the_earlier_messages_of_the_same_instant():
+    builder = TraceBuilder(("n2", "n3", "n4"))
+    builder.event("send", "n3", type="Ping", src="n3", dst=VIEW_SERVICE)
+    builder.message("n3", "n4", Transfer(2, {}))
+    builder.message("n3", "n4", Forward(2, 1, Request("ada", 1, "get", "x")))
+    arrival = builder.message(GATEWAY, "n4", Request("bob", 1, "get", "x"))
+    builder.message("n4", GATEWAY, Reply("bob", 1, ""), cause=arrival)
+    builder.message("n3", "n4", Ack(2, 1))
+    events = at_one_instant(builder)
+    reply = next(event for event in events if event.type == "Reply")
+    assert [event.type for event in analysis.inputs_of(events, reply)] == ["Transfer", "Forward"]
+
+
+def test_a_transfer_is_early_if_the_backup_hears_of_the_view_later_in_the_same_instant():
+    view = View(2, "n3", "n4")
+    builder = TraceBuilder((VIEW_SERVICE, "n3", "n4"))
+    builder.message(VIEW_SERVICE, "n3", ViewUpdate(1, view))
+    builder.message("n3", "n4", Transfer(2, {}))
+    builder.message(VIEW_SERVICE, "n4", ViewUpdate(1, view))
+    assert "still in an earlier view" in analysis.describe_unready_backup(at_one_instant(builder), view)[0]
 
 
 @pytest.mark.parametrize(("server", "primary"), [(Replica, "n4"), (RecoveringReplica, "n3")])

@@ -134,8 +134,7 @@ SITUATIONS = [  # The quote, the situation, the first task that has it, and its 
 def cells():
     """Yield the quote, the situation and the test of each claim, with its task."""
     for task in TASKS:
-        quote = "up to 13 clients" if task == "task 1" else "at most 13 clients"
-        yield task, quote, "13 clients and four servers", partial(is_full, task)
+        yield task, "up to 13 clients", "13 clients and four servers", partial(is_full, task)
         fewest = 1 if task == "task 1" else 2  # The later tasks begin with a primary and a backup.
         yield (
             task,
@@ -148,7 +147,7 @@ def cells():
             if task >= first_task:
                 yield task, quote, f"{op} {situation}", partial(has_request, op, test)
     for task in ("task 2", "task 3"):
-        yield task, "may therefore hold dozens of requests", "dozens of requests wait", has_backlog
+        yield task, "leave dozens of requests waiting", "dozens of requests wait", has_backlog
         for server in ("n3", "n4"):
             yield task, "may also stay down permanently", f"{server} stays down", partial(stays_down, server)
     yield "task 3", "even if the next view has the same backup", "two views are alike", keeps_backup
