@@ -158,7 +158,6 @@ SITUATIONS = [
         PROBES,
         of_twelve(lambda line: line.run.faults.undisturbed(0, 20 * line.period)),
     ),
-    (COST, "half of 12 nodes are down for 20 rounds, with one helper", PROBES, of_twelve(has_lasting_outage)),
     (DOWN, "two nodes restart at the same instant", TASKS, has_simultaneous_restarts),
 ]
 
@@ -209,6 +208,14 @@ CELLS = [(quote, f"{task}: {name}", TASKS[task], test) for quote, name, tasks, t
 CLAIMS = [Claim(*cell, bug=BUGS.get(cell[1])) for cell in CELLS]
 # Two nodes have no helpers, so they cannot exercise the other properties of Prober.
 CLAIMS.append(Claim(NODES, "Prober: 2 nodes", ["probe completeness"], lambda run: len(run.classes) == 2))
+CLAIMS.append(
+    Claim(
+        COST,
+        "half of 12 nodes are down for 20 rounds, with one helper",
+        ["message complexity", "probing with news"],
+        of_twelve(has_lasting_outage),
+    )
+)
 
 UNTESTED = dict.fromkeys(
     ("up to two rounds late", "at most two messages per round"), "This limits the solution, and applies to every trial."
