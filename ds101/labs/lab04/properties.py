@@ -411,13 +411,14 @@ def balance(run: Run) -> CheckResult:
     complete = [block for block in blocks if len(block) == KEY_COUNT]
     if not complete:
         return inconclusive("Not every request was forwarded exactly once.")
-    for result in map(_check_shares, complete):
-        if result.verdict is not Verdict.HOLDS:
+    for block in complete:
+        if (result := _check_shares(block)) is not None:
             return result
     return _check_moved_keys(choices)
 
 
-def _check_shares(measured: Sequence[Choice]) -> CheckResult:
+def _check_shares(measured: Sequence[Choice]) -> CheckResult | None:
+    """Return a result unless these choices show that every healthy backend has an acceptable share."""
     healthy = measured[0].healthy
     if not healthy or any(choice.healthy.keys() != healthy.keys() for choice in measured):
         return inconclusive("The same backends did not stay healthy while the keys were requested.")
@@ -431,7 +432,7 @@ def _check_shares(measured: Sequence[Choice]) -> CheckResult:
                 f"Its fair share is {fair:.0f}.\nn1 sent {shares}.",
                 rule=FAIR_SHARE,
             )
-    return holds()
+    return None
 
 
 def _check_moved_keys(choices: Sequence[Choice]) -> CheckResult:

@@ -392,7 +392,7 @@ MANY_PHASES = 9
 SHORT_PHASE = 6  # periods
 SETTLED = 5.1  # This many periods into a phase, every backend that is down counts as dead.
 KEY_COUNT = 300  # The requests for all keys have the IDs from 1 to this number.
-SAMPLED_KEYS = 12  # This many of those keys are requested in every phase.
+FIRST_KEYS, SAMPLED_KEYS = 48, 8  # This many of those keys are requested before the outages, and during each.
 KEY_PATTERNS = ("user{}", "/restaurants/downtown/lunch/menus/{}/dishes/today/index.html")
 # The number of backends among which each trial divides the keys, and whether they are neighbors. If they are, a backend
 # that inherits the keys of the dead ones next to it gets too many.
@@ -442,8 +442,9 @@ def keys_during_outages(random: Random, size: int) -> Iterator[Trial]:
         *earlier, last = ((phase * SHORT_PHASE + SETTLED) * period for phase in range(MANY_PHASES))
         # These requests take less than half a period, so no Pong becomes too old, even if Results replace the pings.
         workload = stream(keys, rate=2000, begin=last)
-        for begin in earlier:
-            sample = random.sample(keys[:SAMPLED_KEYS], SAMPLED_KEYS)
+        for phase, begin in enumerate(earlier):
+            sample = keys[: SAMPLED_KEYS if phase else FIRST_KEYS]
+            random.shuffle(sample)
             workload |= stream(sample, rate=160, begin=begin, first_id=len(workload) + 1)
         yield with_faults(_steady_trial(random, workload, settings), _repeated_outages(random, survivors, period))
 
