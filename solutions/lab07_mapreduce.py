@@ -145,11 +145,10 @@ from ds101.labs.lab07 import (
 # <details><summary>Exact rules</summary>
 #
 # The function must work for any positive `parts` and any string, including the empty string and one with non-ASCII
-# characters. Keys never contain lone surrogates, so `key.encode()` always works. The graded checks call your function
-# in simulated nodes and in real processes, and test one property:
+# characters. `key.encode()` always works.
 #
 # - *Deterministic partitioning.* A key belongs to the same partition in every process. Given 60 random keys and up to
-#   four partitions, the function leaves no partition empty. The distribution does not have to be even.
+#   four partitions, the function leaves no partition empty.
 # </details>
 
 
@@ -237,22 +236,13 @@ check("lab07", part_of, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks run your worker with a test coordinator that assigns tasks more than once, even to workers that are
-# still busy, and they crash your workers while they write. They use simulations, real processes, and the model checker,
-# which verifies that your handlers are deterministic unless they draw from `self.random`. There are two properties:
+# - *Atomic output.* A file is complete from the moment it appears under its final name, and its contents never change
+#   afterward. No two workers write to the same temporary file.
+# - *Task completion.* A worker promptly executes each task that it receives and reports it with `Done`, even if it has
+#   reported that task before. By then, the task's output files contain the correct pairs.
 #
-# - *Atomic output.* A file is complete from the moment it appears under its final name, and the values of its keys
-#   never change afterward. No two workers write to the same temporary file.
-# - *Task completion.* A worker executes the tasks that it receives, and reports them with `Done`. It may drop a task
-#   while it is busy with another, because the coordinator retries. If an idle worker keeps receiving a task, it must
-#   send `Done`, even if it has reported that task before. When it sends `Done`, the task's output files contain the
-#   correct pairs. Creating the empty files too helps with debugging, but it is not graded. Both kinds of task preserve
-#   the order of each key's values and keep duplicates, because the result of `reduce` may depend on them. A map task
-#   divides its pairs among the partitions with `part_of`. The check cannot see that call, so it verifies only that your
-#   partitions have the property from task 1.
-#
-# A map task must write every pair that `map` returns. The paper's *combiner*, which reduces the pairs before they are
-# written, is not allowed, because `reduce` need not be associative.
+# A map task writes every pair that `map` returns to the partition that `part_of` chooses. The paper's *combiner*, which
+# reduces the pairs before they are written, is not allowed, because `reduce` need not be associative.
 # </details>
 
 
@@ -363,25 +353,15 @@ check("lab07", Worker, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks first run your coordinator with test workers, some of which are stragglers:
-#
-# - *Phase ordering.* The coordinator assigns no reduce task until every map task is done, and it sends `Finished` only
-#   when every reduce task is done.
-# - *Parallel speedup.* Without faults, four workers complete the job in less than half the time that one worker needs.
-#   The job has at least seven map tasks and five reduce tasks, and a timeout of at least 0.5 seconds. A worker needs
-#   `0.4 * TASK_TIMEOUT` for each task, one at a time. Within this limit, you may run any number of backup tasks.
-# - *Straggler tolerance.* As long as one worker keeps working, every client that sends `Wait` receives `Finished`,
-#   including a client that asks after the job is complete. The deadline is `2 * TASK_TIMEOUT * (tasks + workers)`
-#   seconds, where `tasks` counts the tasks of both phases. It runs from the start of the job or, if there are faults,
-#   from when the last one has ended and all delayed messages have arrived. For a client that asks later than that, it
-#   runs from the request. Up to four workers may remain stragglers forever, which does not extend the deadline. A worker
-#   that crashes and stays down counts as one of them, and that fault ends with the crash. The coordinator may forget
-#   the clients that were waiting when it crashed.
-#
-# Then they run it with your own workers, in simulations and as real processes that they kill and pause:
-#
-# - *End-to-end correctness.* Phase ordering, task completion and atomic output all hold, clients receive `Finished` by
-#   the same deadline, and the final output equals that of the two-line program in the primer.
+# - *Phase ordering.* The coordinator assigns reduce tasks only after all map tasks are done, and sends `Finished` only
+#   after all reduce tasks are done.
+# - *Parallel speedup.* Without faults, four workers complete a job of at least seven map tasks and five reduce tasks
+#   more than twice as fast as one.
+# - *Straggler tolerance.* Once faults end, every client that sends `Wait` receives `Finished` within
+#   `2 * TASK_TIMEOUT * (tasks + workers)` seconds, counting both phases' tasks. Up to four workers, but never all, may
+#   stay slow or down forever. A crashed coordinator may forget its clients.
+# - *End-to-end correctness.* With your own workers, these rules still hold, and the output equals that of the primer's
+#   program.
 # </details>
 
 

@@ -3,13 +3,15 @@
 import reprlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 from math import inf
 
 from ds101.event import NOT_KEPT, Event, base_name
+from ds101.event_pairs import FAULT_EVENTS
 from ds101.labs.lab07.given import COORDINATOR, FILES, Task
-from ds101.labs.lab07.harness import FileServer, Memory
+from ds101.labs.lab07.harness import FileServer, Memory, worker_names
 from ds101.labs.lab07.scenarios import deadline
+from ds101.text import counted, truncate
 from ds101.trace import Trace
 from ds101.trials import Run
 from ds101.units import Seconds
@@ -82,10 +84,11 @@ def stable_since(run: Run) -> Seconds:
     """
     if run.down.difference(run.settings.get("doomed", ())):
         return inf
-    last_fault = run.last_fault_at
-    affected = {event.id for event in run.trace if event.kind == "send" and event.at < last_fault}
+    # A message that leaves at the instant when a fault ends is still affected if it comes first in the trace.
+    until_last_fault = dropwhile(lambda event: event.kind not in FAULT_EVENTS, reversed(run.trace.events))
+    affected = {event.id for event in until_last_fault if event.kind == "send"}
     arrivals = (event.at for event in run.trace if event.kind in ("deliver", "drop") and event.cause in affected)
-    return max(last_fault, max(arrivals, default=0.0))
+    return max(run.last_fault_at, max(arrivals, default=0.0))
 
 
 def first_reports(run: Run) -> dict[Task, Seconds]:
@@ -185,6 +188,7 @@ def ignored_assignment(run: Run) -> tuple[Event, Event] | None:
 
 HIDDEN_KINDS = ("set", "cancel", "change")
 HARNESS_TYPES = ("ScriptedAssignment", "ScriptedReply", "ScriptedRetry", "MockAttempt")
+MAX_LINE_LENGTH = 140
 
 
 def sends_of(trace: Trace, *deliveries: Event) -> list[Event | None]:
@@ -232,11 +236,22 @@ def stalled_task(events: Sequence[Event], task: Task) -> list[Event]:
     return [*(event for event in events if event.id == assignments[-1].cause), *assignments[-3:]]
 
 
+def assignments_until(run: Run, end: Seconds) -> str:
+    """Return a line for each worker, with the tasks that it had been sent by this time."""
+    names: dict[str, list[str]] = {worker: [] for worker in worker_names(len(run.classes) - 2)}
+    for event in run.trace:
+        if (event.kind, event.type) == ("send", "Task") and event.dst in names and event.at <= end:
+            task = task_of(event)
+            names[event.dst].append(f"{task.kind} {task.number}")
+    lines = (f"{worker} was sent {counted(len(tasks), 'task')}: {', '.join(tasks)}" for worker, tasks in names.items())
+    return "\n".join(truncate(line.removesuffix(": "), MAX_LINE_LENGTH) for line in lines)
+
+
 def missed_reply(trace: Trace, client: str) -> list[Event]:
     """Return the arrival of a client's Wait and the job's last progress. The later one had to reply, so it is first."""
     waits = [event for event in trace if (event.kind, event.type) == ("deliver", "Wait")]
     own = [wait for wait in waits if client in (wait.src, base_name(wait.src))]
-    return sorted([*own[:1], *last_progress(trace)[:1]], key=lambda event: event.at, reverse=True)
+    return sorted([*own[:1], *last_progress(trace)[:1]], key=lambda event: (event.at, event.clock), reverse=True)
 
 
 def overdue_reply(run: Run) -> list[Event]:

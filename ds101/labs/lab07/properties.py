@@ -9,6 +9,7 @@ from ds101.event import Event
 from ds101.history import Operation
 from ds101.labs.lab07.analysis import (
     all_tasks,
+    assignments_until,
     difference,
     file_history,
     first_reports,
@@ -119,7 +120,7 @@ FINAL_FILE_COMPLETE = Requirement(
     "from another attempt, perhaps from before a crash?",
 )
 REPORTS_EVERY_TASK = Requirement(
-    "A worker that keeps receiving a task reports it, unless it crashes or is busy with other tasks.",
+    "A worker reports each task that it receives, even if it has reported that task before.",
     "Which reply makes your worker send Done? What does it do with a task that it has already reported? Can it stay "
     "busy forever?",
     is_progress=True,
@@ -218,9 +219,8 @@ def atomic_output(run: Run) -> CheckResult:
     trace_filter=protocol_events,
 )
 def task_completion(run: Run) -> CheckResult:
-    """A worker that keeps receiving a task reports it with Done, unless it crashes or is busy with other tasks. By
-    then, the task's output files contain the correct pairs. Map tasks agree on the partition of each key, and many keys
-    fill all of them.
+    """A worker reports each task that it receives with Done, unless it crashes. By then, the task's output files
+    contain the correct pairs. Map tasks agree on the partition of each key, and many keys fill all of them.
     """
     result = inconclusive("No worker reported a task as done.")
     job = job_of(run)
@@ -360,7 +360,7 @@ def phase_ordering(run: Run) -> CheckResult:
     sent = set[Task]()
     received = set[Task]()
     renamed = set[str]()  # A coordinator may also learn from the file server that a task is done.
-    for event in run.trace:
+    for position, event in enumerate(run.trace):
         if event.type == "Done" and event.kind in ("send", "deliver") and event.src != COORDINATOR:
             (sent if event.kind == "send" else received).add(task_of(event))
         elif (event.kind, event.type, event.node) == ("deliver", "Rename", FILES):
@@ -380,7 +380,7 @@ def phase_ordering(run: Run) -> CheckResult:
                     f"The coordinator {action} before it had received Done for {phase} task {missing[0]}.",
                     evidence=Span(0.0, event.at),
                     rule=rule,
-                    about=[event, *last_progress(earlier for earlier in run.trace if earlier.at <= event.at)[:1]],
+                    about=[event, *last_progress(run.trace.events[:position])[:1]],
                 )
     return result
 
@@ -423,7 +423,8 @@ def parallel_speedup(run: Run) -> CheckResult:
     if duration >= alone / 2:
         needed, sequential = distinguish(duration, alone, spec=".2f")
         return broken(
-            f"Four workers needed {needed} s. They should have needed less than half of one worker's {sequential} s.",
+            f"Four workers needed {needed} s. They should have needed less than half of one worker's {sequential} s."
+            f"\n{assignments_until(run, duration)}",
             rule=SPEEDUP_OF_TWO,
         )
     return holds()

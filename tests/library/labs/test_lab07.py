@@ -12,6 +12,7 @@ from ds101 import Cluster, Simulation
 from ds101.history import History, Operation
 from ds101.labs import judge
 from ds101.labs.lab07 import COUNT, PAGES, Task, Wait, deploy, half_a_file
+from ds101.labs.lab07.analysis import stable_since
 from ds101.labs.lab07.given import Append, Contents, Done, Finished, Read, Rename, Renamed
 from ds101.labs.lab07.harness import RoundRobinCoordinator, SequentialWorker
 from ds101.labs.lab07.properties import (
@@ -157,8 +158,9 @@ REPORTS = [("n2", "n1", Done(task)) for task in (MAP, REDUCE, OTHER)]
         (parallel_speedup, REPORTS, ""),
         (
             parallel_speedup,
-            [*REPORTS[:2], *60 * REPORTS[:1], REPORTS[2]],
-            "Four workers needed 0.63 s. They should have needed less than half of one worker's 0.60 s.",
+            [*REPORTS[:2], *2 * [("n1", "n2", MAP)], *58 * REPORTS[:1], REPORTS[2]],
+            "Four workers needed 0.63 s. They should have needed less than half of one worker's 0.60 s.\n"
+            "n2 was sent 2 tasks: map 0, map 0\nn3 was sent 0 tasks",
         ),
         (straggler_tolerance, REPORTS, ""),
         (straggler_tolerance, REPORTS[:2], "No worker ever finished reduce task 1."),
@@ -187,6 +189,15 @@ def test_a_missed_deadline_names_the_running_worker_that_the_coordinator_has_for
     trial = Trial(None, seconds=10.0, faults=faults, latency=(0.001, 0.001), settings={"doomed": ["n2"]})
     run = trial.run(deploy(coordinator, 2 * [worker], splits=PAGES[:2], parts=3))
     assert "only to crashed workers, and none to n3." in straggler_tolerance.check(run).headline
+
+
+def test_the_deadline_waits_for_a_message_that_left_at_the_instant_when_its_delay_ended() -> None:
+    builder = TraceBuilder(list(NODES), delay=3.0)
+    builder.event("crash", "n3", 0.5)
+    builder.message("n1", "n2", MAP, 1.0)
+    builder.event("restart", "n3", 1.0)
+    run = Run(builder.trace(), History([]), {}, None, discover_types(*NODES.values()), 5.0, NODES)
+    assert stable_since(run) == 4.0
 
 
 RETRIES = 60 * [("n1", "n2", MAP)]  # They span more than the task timeout.

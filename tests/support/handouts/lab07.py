@@ -22,7 +22,10 @@ from handouts import Claim
 
 WORKER, COORDINATOR, BOTH = (ATOMICITY, COMPLETION), (ORDERING, STRAGGLERS), (END_TO_END,)
 SIZES, PAIRS = "1 to 12 workers, 1 to 13 splits and partitions", "A split has up to a few hundred pairs"
-TIMEOUTS, FOUR = "task timeouts from 0.03 to 5 seconds", "Up to four workers may remain stragglers forever"
+TIMEOUTS, FOUR = (
+    "task timeouts from 0.03 to 5 seconds",
+    "Up to four workers, but never all, may stay slow or down forever",
+)
 bug = partial(listed, "lab07", alone=True)
 
 
@@ -227,9 +230,7 @@ CLAIMS = [
     ),
     # The checks give a student's worker no short timeout, because it need not finish a task in half of that time.
     Claim(TIMEOUTS, "the longest timeout", (*WORKER, *BOTH, SPEEDUP), lambda run: job_of(run).TASK_TIMEOUT == 5),
-    Claim(
-        "a timeout of at least 0.5 seconds", "a short timeout", [SPEEDUP], lambda run: job_of(run).TASK_TIMEOUT == 0.5
-    ),
+    Claim(TIMEOUTS, "a short timeout", [SPEEDUP], lambda run: job_of(run).TASK_TIMEOUT == 0.5),
     Claim(
         "at least seven map tasks and five reduce tasks",
         "7 and 5 tasks",
@@ -261,13 +262,13 @@ CLAIMS = [
         lambda run: shape(run) == (12, 13, 13) and any(event.node == "n1" for event in events(run, "restart")),
     ),
     Claim(
-        "A worker that crashes and stays down counts as one of them",
+        FOUR,
         "four of five workers stay down",
         COORDINATOR,
         lambda run: len(run.down) == 4 and shape(run)[0] == 5,
     ),
     Claim(
-        "clients receive Finished by the same deadline",
+        "With your own workers, these rules still hold",
         "four of the student's workers stay down",
         BOTH,
         lambda run: len(run.down) == 4 and shape(run) == (12, 13, 13),
@@ -279,13 +280,19 @@ CLAIMS = [
         lambda run: longest_outage(run) > 40,
     ),
     Claim(
+        "An outage can last for any length of time",
+        "faults interrupt the largest job for 100 timeouts",
+        COORDINATOR,
+        lambda run: shape(run) == (12, 13, 13) and max(first_reports(run).values()) > 100 * job_of(run).TASK_TIMEOUT,
+    ),
+    Claim(
         "every client that sends Wait",
         "several clients wait",
         (STRAGGLERS, *BOTH),
         lambda run: asks(run, is_late=False) >= 3,
     ),
     Claim(
-        "a client that asks after the job is complete",
+        "every client that sends Wait",
         "a late client",
         (STRAGGLERS, *BOTH),
         partial(asks, is_late=True),
