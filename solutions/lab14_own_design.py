@@ -102,12 +102,12 @@ from ds101.labs.lab14 import (
 # <details><summary>Exact rules</summary>
 #
 # - *Linearizability.* Each request is executed exactly once, at one instant between its first transmission and its
-#   first `Reply`. A request without a `Reply` may take effect at any later time, or never. Any `Reply` can be lost, so
-#   until a client sends its next request, every `Reply` to its `Put` or `CompareAndSet` must have the same value.
-# - *Availability.* If a majority of the nodes is running and connected, and any others are down or cut off entirely, a
-#   client that tries that majority in turn gets a `Reply` within 60 simulated seconds.
+#   first `Reply`. A request without a `Reply` may take effect later, or never. Every `Reply` to a client's latest write
+#   has the same value.
+# - *Availability.* Once a majority is running and connected, and any other nodes are down or cut off, a client that
+#   tries that majority in turn gets a `Reply` within 60 simulated seconds.
 # - *Bounded state.* With the same clients and keys, a node's attributes and storage never exceed their peak size in
-#   the first 100 requests by 50% or by 20 kB, even if another node is down.
+#   the first 100 requests by 50% or by 20 kB, even if another node is down or leaders keep changing.
 # </details>
 
 # %% nbgrader={"grade": false, "grade_id": "store", "locked": false, "schema_version": 3, "solution": true, "task": false}
@@ -550,7 +550,7 @@ operate("lab14", Store)
 # |---|---|---|
 # | Cheap reads | One client reads from three nodes. | A median latency of 30 ms, and 0.1 storage writes per read on all nodes together |
 # | Few messages under load | 32 clients alternate between reads and writes at five nodes. | A median latency of 50 ms, and 2 messages between nodes per request |
-# | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time 30 ms after a write began. | 25 messages per idle second, and 200 ms from the crash to the next write's `Reply`, for 90% of the crashes |
+# | Quick recovery | Three nodes are idle for a while. Then they take turns at crashing, each time 30 ms after a write began. After several changes of leader, they are idle again. | 25 messages per idle second, and 200 ms from the crash to the next write's `Reply`, for 90% of the crashes |
 # | Small messages | One client reads and writes at three nodes with 2 keys, and then 100. | The bytes between nodes per request grow by at most 100% and 2 kB. |
 #
 # <details><summary>Exact rules</summary>
@@ -696,19 +696,16 @@ check("lab14", FastStore, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# Each shard has one administrator, which is an ordinary client that sends `Move` requests. The moves of one shard
-# therefore never overlap, but those of different shards may. A shard may return to an earlier owner, and the target may
-# already own it.
+# Each shard has one administrator, an ordinary client that sends `Move` requests. The moves of one shard therefore
+# never overlap, but those of different shards may. A shard may return to an earlier owner, and the target may already
+# own it.
 #
-# - *Linearizability across moves.* Each request is still executed exactly once, even if its shard moves between two
-#   attempts.
-# - *Independent groups.* A request gets a `Reply` within 60 seconds if a majority of its shard's owner is running and
-#   connected, whatever happens to the other groups. From the first attempt at a `Move` until its `Reply`, that shard
-#   may also need a majority of the target. After the `Reply`, it needs only the target. An administrator that gives up
-#   must not leave its shard unavailable.
-# - *Deletion of moved shards.* After a `Move` has its `Reply`, the source deletes the shard's values. No node of the
-#   source may have them, even in a log, after 10 seconds without faults and then 100 more writes to its other shards.
-#   A cached `Reply` may keep one.
+# - *Linearizability across moves.* Each request is still executed exactly once, even if its shard moves.
+# - *Independent groups.* A request gets a `Reply` within 60 seconds once a majority of its shard's owner is running and
+#   connected. While a `Move` has no `Reply`, the shard may also need a majority of the target, but never the
+#   administrator.
+# - *Deletion of moved shards.* After a `Move` has its `Reply`, the source deletes the shard's values, even from its
+#   logs, within 10 seconds without faults and then 100 writes to its other shards.
 # </details>
 
 

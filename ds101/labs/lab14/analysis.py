@@ -25,6 +25,7 @@ from ds101.labs.lab14.scenarios.systems import (
     DEADLINE,
     DELETION_TIME,
     FEW_KEYS,
+    IDLE_TIME,
     IDLE_UNTIL,
     MANY_KEYS,
     MOVED_SHARD,
@@ -60,7 +61,7 @@ SAME_REPLY = Requirement(
 MAJORITY_REPLIES = Requirement(
     "A majority that is running and connected replies within 60 s, even if all other nodes are unreachable.",
     "What is each node waiting for, and who will send it again if it was lost? Does a node resume its unfinished work "
-    "after a restart or a change of leader? Does a retry get a Reply too?",
+    "after a restart or a change of leader? Does a retry get a Reply too? Does every backoff have a cap?",
     is_progress=True,
 )
 REPLIES_AFTER_FAULTS = Requirement(
@@ -284,12 +285,18 @@ def measure_recovery(run: Run) -> Measurement:
         recoveries.append(_end_of([first]) - crash)
     recovery = sorted(recoveries)[ceil(RECOVERY_PERCENTILE * len(recoveries)) - 1]
     messages = _messages(run, IDLE_UNTIL)
-    idle_seconds = IDLE_UNTIL - BEGIN_AT
+    per = "idle second"
+    if any(event.kind == "partition" for event in run.trace):  # A step runs only the beginning of the benchmark.
+        end = writes[-1].began
+        later = _messages(run, end, begin=end - IDLE_TIME)
+        if later.total() > max(messages.total(), MAX_IDLE_MESSAGES_PER_SECOND * IDLE_TIME):
+            messages = later
+            per += " after several changes of leader"
     figures = (
         Figure(1000 * recovery, "ms to recover, at the 90th percentile", MAX_RECOVERY_MILLISECONDS),
-        Figure(messages.total() / idle_seconds, "messages per idle second", MAX_IDLE_MESSAGES_PER_SECOND),
+        Figure(messages.total() / IDLE_TIME, f"messages per {per}", MAX_IDLE_MESSAGES_PER_SECOND),
     )
-    return Measurement(figures, _describe_messages(messages, idle_seconds, "idle second"))
+    return Measurement(figures, _describe_messages(messages, IDLE_TIME, per))
 
 
 def _measured_requests(run: Run) -> list[Operation]:
@@ -305,9 +312,9 @@ def _median_milliseconds(requests: list[Operation]) -> float:
     return 1000 * median(_end_of([request]) - request.began for request in requests)
 
 
-def _messages(run: Run, end: Seconds) -> Counter[str]:
-    """Count the messages from one node to another, from the beginning of the measurement until `end`."""
-    return Counter(send.type for send in _sends_between_nodes(run, BEGIN_AT, end))
+def _messages(run: Run, end: Seconds, begin: Seconds = BEGIN_AT) -> Counter[str]:
+    """Count the messages from one node to another in a period, by type."""
+    return Counter(send.type for send in _sends_between_nodes(run, begin, end))
 
 
 def _bytes_during(run: Run, requests: list[Operation]) -> Counter[str]:
@@ -408,7 +415,7 @@ MAX_GROWTH_IN_BYTES = 20_000  # Otherwise, a large constant would hide any growt
 
 def check_growth(run: Run) -> CheckResult:
     """Compare each node's peak size in the last requests of a run with its peak size in the first ones."""
-    has_losses = "loss" in run.settings or "outages" in run.settings
+    has_losses = any(fault in run.settings for fault in ("loss", "outages", "takeovers"))
     if problem := unanswered_request(run):
         # No deadline applies while messages are being lost.
         return inconclusive(problem) if has_losses else broken(problem)
@@ -416,7 +423,7 @@ def check_growth(run: Run) -> CheckResult:
     total = 0
     for operation in run.history:
         if isinstance(operation.request, Request):
-            total = operation.request.number
+            total = max(total, operation.request.number)
         elif isinstance(operation.reply, Measured):
             sizes.setdefault(operation.node, []).append((total, operation.reply))
     if has_losses:
@@ -428,7 +435,7 @@ def check_growth(run: Run) -> CheckResult:
             outage = f" {join_names(sorted(run.down))} was down the whole time." if run.down else ""
             return broken(
                 f"The state of {node} peaked at {early.size:,} bytes in the first {WINDOW} requests, "
-                f"and at {late.size:,} bytes in the last {WINDOW} of {total:,}. {growth_sentence(early, late)}{outage}"
+                f"and at {late.size:,} bytes in the last {WINDOW} of {total:,}.{outage} {growth_sentence(early, late)}"
             )
     return run.analysis(check_safety)  # A store that forgets its data stays small too.
 
@@ -451,13 +458,15 @@ def _check_lasting_growth(run: Run, sizes: dict[str, list[tuple[int, Measured]]]
             return broken(
                 f"The nodes' states peaked at {early.size:,} bytes in the first {WINDOW} requests, "
                 f"but that of {node} stayed at {late.size:,} bytes or more in the last {WINDOW} of {total:,}. "
-                f"{growth_sentence(early, late)} {_describe_losses(run, node)}"
+                f"{_describe_losses(run, node)} {growth_sentence(early, late)}"
             )
     return run.analysis(check_safety)
 
 
 def _describe_losses(run: Run, node: str) -> str:
     """Describe the faults of a growth trial, whose run a report does not show."""
+    if "takeovers" in run.settings:
+        return "Each leader was cut off while clients were waiting for it, and it returned after another had replied."
     if "loss" in run.settings:
         outage = f", and {join_names(sorted(run.down))} was down from {CRASH_AT:g} s on" if run.down else ""
         return f"The network lost {run.settings['loss']:.1%} of the messages between nodes{outage}."

@@ -490,9 +490,9 @@ def batches(example: Example) -> None:
     """
     trial = next(systems.load_benchmark(Random(1), 1))
     story = f"{systems.LOAD_CLIENTS} clients alternate between reads and writes at five nodes."
-    # The whole benchmark is slow, above all without batching, so it runs only if a short one narrowly misses a target.
+    # The whole benchmark is slow, above all without batching, so it runs only if a short one misses a target.
     figures, breakdown = _measure(example, _shortened(trial, calls=3), story, analysis.measure_load)
-    if 1 < max(figure.value / figure.target for figure in figures) <= 2:
+    if not all(figure.is_met for figure in figures):
         figures, breakdown = _measure(example, trial, story, analysis.measure_load)
     example.note(breakdown)
     _require_targets(example, *figures)

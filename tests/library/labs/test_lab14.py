@@ -9,6 +9,7 @@ import pytest
 from lab_notebooks import released
 
 from autograder.builder.navigation import without_guidance
+from autograder.mutants import reference
 from ds101 import Call, Message, Timer, on
 from ds101.history import History, Operation
 from ds101.labs import judge
@@ -25,13 +26,14 @@ from ds101.labs.lab14.analysis import (
 )
 from ds101.labs.lab14.harness import SearchState, StateSearched, nodes_of
 from ds101.labs.lab14.properties import NOT_CORRECT, cheap_reads
-from ds101.labs.lab14.scenarios import systems
+from ds101.labs.lab14.scenarios import churn_director, systems
 from ds101.labs.lab14.scenarios.systems import AUDITOR, grouped_nodes, keys_of, retried
 from ds101.labs.specification import find_lab
 from ds101.labs.stages.analysis.state_size import Measure, Measured
 from ds101.model.messages import TypeRegistry
-from ds101.trials import Run, TraceBuilder, Trial
+from ds101.trials import Adversary, Run, TraceBuilder, Trial
 from ds101.trials.run import Audit
+from ds101.trials.scripts.script import Timers
 from ds101.verdict import Verdict
 
 HOLDS, BROKEN, INCONCLUSIVE = Verdict.HOLDS, Verdict.BROKEN, Verdict.INCONCLUSIVE
@@ -289,6 +291,18 @@ def test_recovery_lasts_from_the_crash_to_the_reply_to_the_next_write():
     assert measurement.breakdown == "Messages per idle second: 6.00 Ping."
 
 
+def test_the_limit_on_idle_messages_also_applies_after_changes_of_leader():
+    class Restless(Chatty):
+        @on(Tick)
+        def ping(self, timer):
+            self.broadcast(Ping())
+            self.set_timer(Tick(), after=0.125 if self.storage.get("value") == "later" else 1.0)
+
+    (_, idle), breakdown = measure_recovery(benchmark_run(systems.recovery_benchmark, Restless))
+    assert not idle.is_met
+    assert breakdown == "Messages per idle second after several changes of leader: 48.00 Ping."
+
+
 @pytest.mark.parametrize(("value", "is_met"), [(30, True), (30.04, True), (30.1, False)])
 def test_a_figure_is_judged_as_it_is_shown(value, is_met):
     assert Figure(value, "ms", 30).is_met is is_met
@@ -361,6 +375,16 @@ def test_the_search_for_a_value_covers_attributes_and_storage():
     trial = Trial(3, workload={"ada": calls}, settings={"MOST_ENTRIES": 1, "inspected": True})
     history = trial.run(nodes_of("Store")({"Store": Store})).history
     assert [operation.reply.was_found for operation in history] == [True, True, False]
+
+
+@pytest.mark.slow
+def test_no_timer_stays_postponed_after_the_takeovers_of_a_growth_trial(monkeypatch):
+    monkeypatch.setattr(churn_director, "REQUESTS", 3 * len(churn_director.CLIENTS))
+    monkeypatch.setattr(churn_director, "WINDOW", 0)
+    trial = next(Adversary(systems.service_with_takeovers, 1, director=churn_director.ChurnDirector)(Random(1), 1))
+    trial.run(nodes_of("Store")({"Store": reference("lab14")[0]}), watch=False)
+    punctual = [step.nodes for step in trial.script.steps if isinstance(step, Timers)]
+    assert punctual == [NODES] * 3
 
 
 # The text

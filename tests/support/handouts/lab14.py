@@ -2,6 +2,7 @@
 
 from collections import Counter
 from functools import partial
+from itertools import pairwise
 from statistics import median
 
 from autograder.mutants import listed
@@ -124,6 +125,15 @@ def has_slow_network(run):
     return 0.007 < median(delays or [0]) <= 0.008
 
 
+def partitions(run):
+    return sum(event.kind == "partition" for event in run.trace)
+
+
+def has_long_outage(run):
+    changes = [event.at for event in run.trace if event.kind in ("crash", "restart", "link", "heal")]
+    return run.settings.get("persistent") and any(later - earlier > 180 for earlier, later in pairwise(changes))
+
+
 def has_size(nodes, down, run):
     return (len(run.classes), len(run.down)) == (nodes, down)
 
@@ -177,6 +187,15 @@ CLAIMS = [
     claim(
         "even if another node is down", "five nodes are measured while one is down", BOUNDED, partial(has_size, 5, 1)
     ),
+    claim("or leaders keep changing", "100 leaders are cut off", BOUNDED, lambda run: partitions(run) >= 100),
+    claim("is running and connected", "an outage lasts three minutes", ALL, has_long_outage),
+    claim(
+        "After several changes of leader",
+        "the benchmark cuts off several leaders",
+        (titles.QUICK_RECOVERY,),
+        lambda run: run.settings.get("benchmark") and partitions(run) >= 3,
+    ),
+    claim(DELETES, "the source's leader changes", (titles.DELETION,), lambda run: partitions(run) >= 3),
     claim(DELETES, "the first owner is searched", (titles.DELETION,), lambda run: owners(run)[0] == ["a", "b"]),
     claim(
         DELETES,

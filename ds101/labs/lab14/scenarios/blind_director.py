@@ -15,6 +15,7 @@ from itertools import islice
 from random import Random
 
 from ds101.labs.lab14.given import CompareAndSet, Get, Move, Put
+from ds101.labs.stages.analysis.state_size import Measure
 from ds101.simulation.envelope import Envelope
 from ds101.trials import Service
 from ds101.trials.adversary.base_director import MAX_STALLS, BaseDirector
@@ -125,6 +126,12 @@ class BlindDirector(BaseDirector):
         if self._player.is_stalled:
             self.observed.stalls += 1
             raise StalledError
+
+    def _measure(self) -> None:
+        """Ask every node for the size of its state."""
+        for node in self._nodes:
+            self._do(Send(node, self._new_guest(), 1, Measure()))
+        self._do(AwaitReplies(self._unit))
 
     def _restart_crashed_nodes(self) -> None:
         self._restart([node for node in self._nodes if self._player.world.condition(node) == "crashed"])

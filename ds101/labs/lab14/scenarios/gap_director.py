@@ -2,8 +2,7 @@
 
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.systems import MEASUREMENT_INTERVAL, REPAIR_TIME, WINDOW, ordinary_request
-from ds101.labs.stages.analysis.state_size import Measure
-from ds101.trials.scripts.script import AwaitReplies, Connect, Restart, Send, Wait
+from ds101.trials.scripts.script import AwaitReplies, Connect, Restart, Wait
 from ds101.trials.scripts.script_player import Request
 
 # A design may keep a whole window of commands, so a node has to miss its compaction for much longer than that.
@@ -49,9 +48,7 @@ class GapDirector(BlindDirector):
         for _ in range(WINDOW // MEASUREMENT_INTERVAL):
             self._serve(MEASUREMENT_INTERVAL)
             self._do(Wait(wait))
-            for node in self._nodes:
-                self._do(Send(node, self._new_guest(), 1, Measure()))
-            self._do(AwaitReplies(self._unit))
+            self._measure()
         self._serve(WINDOW % MEASUREMENT_INTERVAL)
 
     def _serve(self, count: int) -> None:
@@ -62,7 +59,7 @@ class GapDirector(BlindDirector):
 
     def _begin(self) -> Request:
         self._number += 1
-        return self._send(ordinary_request(self._number, ("x", "y")), [self._server])
+        return self._send(ordinary_request(self._number), [self._server])
 
     def _finish(self, request: Request) -> None:
         """Turn to the other nodes if the usual one has not replied, which also ends any outage."""

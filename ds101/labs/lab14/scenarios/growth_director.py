@@ -3,8 +3,7 @@
 from ds101.labs.lab14.given import Put
 from ds101.labs.lab14.scenarios.blind_director import BlindDirector
 from ds101.labs.lab14.scenarios.systems import WINDOW
-from ds101.labs.stages.analysis.state_size import Measure
-from ds101.trials.scripts.script import AwaitReplies, Send, Wait
+from ds101.trials.scripts.script import AwaitReplies, Wait
 
 MEASUREMENT_INTERVAL = 3  # In requests. The copies may shift the compactions, so the early peak must not be missed.
 
@@ -39,8 +38,3 @@ class GrowthDirector(BlindDirector):
         self._do(AwaitReplies(self._unit))
         if write.answered_at is None:
             self._insist([write], self._nodes)
-
-    def _measure(self) -> None:
-        for node in self._nodes:
-            self._do(Send(node, self._new_guest(), 1, Measure()))
-        self._do(AwaitReplies(self._unit))

@@ -24,6 +24,7 @@ from ds101.labs.lab14.given import (
 from ds101.labs.lab14.harness import SearchState
 from ds101.labs.lab_system import LabSystem
 from ds101.labs.stages.analysis.state_size import Measure
+from ds101.labs.stages.fault_series import fault_series
 from ds101.trials import FullTrials, Service, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.adversary.load_director import on_steady_network
@@ -45,6 +46,8 @@ GROUP_SIZE = 3
 KEYS_PER_SHARD = 3
 MANY_KEYS, MANY_CLIENTS = 100, 40
 PHASE: Seconds = 8.0  # In a trial of a full store, each majority serves for this long.
+CHURN: Seconds = 12.0  # A series of takeovers lasts this long.
+LONG_OUTAGE = (3 * DEADLINE, 5 * DEADLINE)  # A timeout that keeps doubling needs this long to exceed the deadline.
 FAST_LATENCY = (0.001, 0.002)
 FASTEST_LATENCY = (0.0004, 0.0008)
 PAUSE = 1e-4  # A request that began at the instant of a reply would count as concurrent with it.
@@ -252,7 +255,6 @@ def full_store_trials(names: Sequence[str], random: Random, _size: int) -> Itera
             outage = PHASE - PAUSE if node in down else UNIT
             events += begin_and_end(phase * PHASE, phase * PHASE + outage, "crash", node, number=len(events))
     last_at = 2 * PHASE + UNIT  # The last minority stays down.
-    steps = tuple(sorted((event for event in events if event.at <= last_at), key=lambda event: event.at))
     call = partial(retried, node=names[0], timeout=UNIT / 2, deadline=1.5 * DEADLINE)
     targets = (max(groups), min(groups)) if len(groups) > 1 else ()  # All shards move to each of these at once.
     moves: dict[str, list[Call]] = {}
@@ -272,13 +274,69 @@ def full_store_trials(names: Sequence[str], random: Random, _size: int) -> Itera
             seed=random.randrange(2**31),
             workload={"c1": [*calls, *(call(request, at=last_at) for request in audit)], **moves},
             latency=FAST_LATENCY,
-            faults=FaultSchedule(steps, last_at),
+            faults=_schedule(event for event in events if event.at <= last_at),
             settings={"MOST_ENTRIES": most_entries, "names": tuple(names), "persistent": True},
         )
 
 
 def _first_write(client: str, number: int, key: str, value: str) -> Put | CompareAndSet:
     return Put(client, number, key, value) if number % 2 else CompareAndSet(client, number, key, None, value)
+
+
+def takeovers(random: Random, members: Sequence[str], begin: Seconds) -> list[FaultEvent]:
+    """Return faults that cut off one leader of a group after another, for `CHURN` seconds. Unlike a crash, that leaves
+    a node's attributes and timers in place.
+    """
+    period = faults.Window(begin, begin + CHURN, UNIT)
+    return fault_series(random, [faults.ISOLATE_BUSIEST], members, period, length=(1.5, 2.5), gap=(0.5, 1))
+
+
+def _schedule(events: Iterable[FaultEvent]) -> FaultSchedule:
+    steps = tuple(sorted(events, key=lambda event: event.at))
+    return FaultSchedule(steps, max((step.at for step in steps), default=0.0))
+
+
+def churn_trials(cases: Sequence[tuple[Sequence[str], bool]], random: Random, _size: int) -> Iterator[Trial]:
+    """Yield trials in which leaders keep changing under many clients, until the last one crashes permanently.
+
+    Each case has the nodes, and whether a long outage follows. That reveals retries that stop or back off too far.
+    """
+    outage_at = 2 * UNIT + CHURN
+    for names, has_outage in cases:
+        groups = groups_among(names)
+        source, *others = groups.values()
+        events = takeovers(random, source, UNIT)
+        events.append(FaultEvent(outage_at, "crash busiest", (source,)))
+        end = round(outage_at + has_outage * random.uniform(*LONG_OUTAGE), 6)
+        if has_outage and others:  # The source keeps its leader, which repeats its message to the target in vain.
+            for number, node in enumerate(others[-1], start=1):
+                events += begin_and_end(outage_at, end, "crash", node, number=number)
+        elif has_outage:
+            events += begin_and_end(outage_at, end, "one link", ANY_NODE, ANY_NODE, ("loss", 1.0))
+        # A client that had waited through a long outage would retry too rarely afterward, so it gives up instead.
+        call = partial(retried, node=names[0], timeout=UNIT / 2, deadline=CHURN if has_outage else 1.5 * DEADLINE)
+        keys = [keys_of(shard)[0] for shard in range(SHARDS)]
+        requests: list[Request] = [
+            _first_write(f"client{number}", number, random.choice(keys), f"v{number}")
+            for number in range(1, SHARDS if has_outage else MANY_CLIENTS)
+        ]
+        if others:
+            requests += [
+                Move(administrator_of(shard), 1, shard, random.choice([*groups])) for shard in range(1, SHARDS)
+            ]
+        calls = [call(request, at=round(random.uniform(0, outage_at), 6)) for request in requests]
+        if others:
+            calls.append(call(Move(administrator_of(0), 1, 0, max(groups)), at=outage_at))
+        reads = [Get(AUDITOR, number, key) for number, key in enumerate(keys, start=1)]
+        audit = [call(read, at=end, deadline=1.5 * DEADLINE) for read in reads]
+        yield Trial(
+            n=None,
+            seed=random.randrange(2**31),
+            workload={AUDITOR: audit, **{call.request.client: [call] for call in calls}},
+            latency=LATENCY,
+            faults=_schedule(events),
+            settings={"MOST_ENTRIES": 1, "names": tuple(names), "persistent": True},
+        )
 
 
 def one_group_of_processes(random: Random) -> LabSystem:
@@ -390,7 +448,8 @@ LOAD_REQUESTS = 12  # For each client.
 LOAD_KEYS = 8
 FEW_KEYS = 2
 SIZE_REQUESTS = 100  # For each number of keys. This spans several compactions, whose costs average out.
-IDLE_UNTIL: Seconds = 9.0
+IDLE_TIME: Seconds = 5.0
+IDLE_UNTIL = BEGIN_AT + IDLE_TIME
 CRASHES = 30
 CRASH_INTERVAL: Seconds = 2.0
 OUTAGE: Seconds = 0.7
@@ -439,7 +498,8 @@ def size_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
 def recovery_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
     """Yield a trial in which three nodes are idle for a while, and then take turns at crashing.
 
-    Only the design knows which node matters most, so every node gets its turns.
+    Only the design knows which node matters most, so every node gets its turns. After a series of takeovers without
+    crashes, the nodes are idle again, until the last write.
     """
     times = [WARM_UP_AT]
     events: list[FaultEvent] = []
@@ -451,7 +511,14 @@ def recovery_benchmark(_random: Random, _size: int) -> Iterator[Trial]:
         # for a timeout. The third one is measured.
         times += [crash_at - 0.5, crash_at - 6 * DELAY, crash_at + DELAY / 5]
     calls = [_call(Put("ada", number, "x", f"v{number}"), at=round(at, 6)) for number, at in enumerate(times, start=1)]
-    yield _benchmark(3, {"ada": calls}, events)
+    churn_at = IDLE_UNTIL + CRASHES * CRASH_INTERVAL
+    churn = takeovers(Random(1), node_names(3), churn_at)
+    for event in churn:  # Some designs replace a leader only when a client needs one.
+        write = Put("ada", len(calls) + 1, "x", "later")
+        calls.append(retried(write, "n1", at=event.at + DELAY, timeout=CLIENT_TIMEOUT, deadline=1.5 * DEADLINE))
+    last = Put("ada", len(calls) + 1, "x", "last")
+    calls.append(replace(calls[-1], request=last, after=IDLE_UNTIL - WARM_UP_AT))
+    yield _benchmark(3, {"ada": calls}, [*events, *churn])
 
 
 def _call(request: Request, at: Seconds) -> Call:
@@ -464,7 +531,7 @@ def _benchmark(nodes: int, workload: Mapping[str, Sequence[Call]], events: Seque
         seed=1,
         workload=workload,
         latency=(DELAY, DELAY),
-        faults=FaultSchedule(tuple(events), max((event.at for event in events), default=0.0)),
+        faults=_schedule(events),
         settings={"MOST_ENTRIES": Replica.MOST_ENTRIES, "benchmark": True},
     )
 
@@ -482,6 +549,7 @@ SECRET = "moved value"  # No reply contains such a value before the search, so n
 MOVE_AT: Seconds = 3.0
 FAULTS_END_AT: Seconds = 5.0
 DELETION_TIME: Seconds = 10.0
+SILENT_UNTIL = MOVE_AT + CHURN + 3 * DELETION_TIME  # By now, a timeout that keeps doubling exceeds the deadline.
 
 
 def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
@@ -490,7 +558,7 @@ def growth_trials(random: Random, _size: int) -> Iterator[Trial]:
     The first trial is short, because a log that is never compacted makes the second one slow. In it, n3 is down.
     """
     crash = FaultEvent(0.0, "crash", ("n3",))
-    for total, running, events in ((4 * WINDOW, 2, (crash,)), (10 * WINDOW, 3, ())):
+    for total, running, events in ((4 * WINDOW, 2, (crash,)), (6 * WINDOW, 3, ())):
         yield Trial(
             n=3,
             seed=random.randrange(2**31),
@@ -544,10 +612,15 @@ def service_with_outages(random: Random) -> Service:
     return replace(one_group_service(random), settings={**SETTINGS, "outages": True})
 
 
+def service_with_takeovers(random: Random) -> Service:
+    """A single group of three nodes that compact at once, so that no log hides what else they keep."""
+    return replace(group_of_size(3, random), settings={**SETTINGS, "MOST_ENTRIES": 1, "takeovers": True})
+
+
 def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) -> list[Call]:
     calls: list[Call] = []
     for number in range(1, total + 1):
-        calls.append(retried(ordinary_request(number, ("x", "y")), "n1"))
+        calls.append(retried(ordinary_request(number), "n1"))
         if number % 10 == 3:  # The reply was lost.
             calls.append(calls[-1])
         is_in_window = number <= WINDOW or number > total - WINDOW
@@ -557,10 +630,10 @@ def _growth_calls(total: int, running: Sequence[str], late_wait: Seconds = 0.0) 
     return calls
 
 
-def ordinary_request(number: int, keys: Sequence[str]) -> Get | Put | CompareAndSet:
+def ordinary_request(number: int, clients: Sequence[str] = ("ada", "bob")) -> Get | Put | CompareAndSet:
     """Return one request of a steady mix. All values have the same length, so the data itself never grows."""
-    client = ("ada", "bob")[number % 2]
-    key = keys[number % 2]
+    client = clients[number % len(clients)]
+    key = ("x", "y")[number % 2]
     if number % 5 == 0:
         return Get(client, number, key)
     if number % 5 == 3:
@@ -581,9 +654,10 @@ def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
     # A report shows no run for this check, so it describes the fault in these words.
     faults = {
         # The administrator hears that the shard has arrived, and so stops retrying.
-        "while the messages from b to a were lost": begin_and_end(
-            MOVE_AT, FAULTS_END_AT, "one-way partition", target, source
-        ),
+        f"while the messages from b to a were lost for {SILENT_UNTIL - MOVE_AT:g} s and the leader of a changed": [
+            *begin_and_end(MOVE_AT, SILENT_UNTIL, "one-way partition", target, source),
+            *takeovers(random, source, MOVE_AT + UNIT),
+        ],
         f"while {absent} was down": begin_and_end(MOVE_AT - UNIT, FAULTS_END_AT, "crash", absent),
         "while the network lost some messages": begin_and_end(
             MOVE_AT, FAULTS_END_AT, "one link", ANY_NODE, ANY_NODE, ("loss", 0.3)
@@ -593,29 +667,30 @@ def deletion_trials(random: Random, _size: int) -> Iterator[Trial]:
     }
     for description, events in faults.items():
         names, route = (grouped_nodes("ab"), "b") if "group d" not in description else (grouped_nodes("abd"), "dab")
+        schedule = _schedule(events)
         yield Trial(
             n=None,
             seed=random.randrange(2**31),
-            workload={"c1": _deletion_calls(names, route)},
+            workload={"c1": _deletion_calls(names, route, schedule.seconds)},
             latency=FAST_LATENCY,
-            faults=FaultSchedule(tuple(sorted(events, key=lambda event: event.at)), FAULTS_END_AT),
+            faults=schedule,
             settings={**SETTINGS, "names": names, "fault": description},
         )
 
 
-def _deletion_calls(names: Sequence[str], route: str) -> list[Call]:
+def _deletion_calls(names: Sequence[str], route: str, faults_end_at: Seconds) -> list[Call]:
     source = groups_among(names)["a"]
     keys = keys_of(MOVED_SHARD)
     writes = [_first_write("ada", number, key, f"{SECRET} {number}") for number, key in enumerate(keys, start=1)]
     calls: list[Call] = [retried(write, source[0]) for write in writes]
     for number, target in enumerate(route, start=1):
         move = Move(administrator_of(MOVED_SHARD), number, MOVED_SHARD, target)
-        calls.append(retried(move, source[0], at=MOVE_AT, timeout=UNIT / 4))
+        calls.append(retried(move, source[0], at=MOVE_AT, timeout=UNIT / 4, deadline=faults_end_at + DEADLINE))
     # The values may remain in a log until further requests cause its compaction.
     kept_key = keys_of(len(groups_among(names)))[0]  # The groups take turns, so this is the second shard of a.
     later_writes = [Put("ada", len(keys) + number, kept_key, "kept") for number in range(1, WINDOW + 2)]
     after_faults, after_wait, *others = (retried(write, source[0]) for write in later_writes)
-    calls.append(replace(after_faults, at=FAULTS_END_AT))
+    calls.append(replace(after_faults, at=faults_end_at))
     calls.append(replace(after_wait, after=DELETION_TIME))
     calls += others
     calls += [Call(node, SearchState(SECRET), 1.0, after=UNIT) for node in source]
