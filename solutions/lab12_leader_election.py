@@ -177,17 +177,14 @@ from ds101.labs.lab12 import (
 #
 # <details><summary>Exact rules</summary>
 #
-# The graded checks supply the candidates. They use simulations and the model checker, which crashes your voter at every
-# possible point. There are two properties:
+# The checks supply the candidates, and crash your voter at every possible point. There are two properties:
 #
 # - *Vote granting.* In each term, the voter votes for the first eligible candidate that asks and for no other, even
 #   across crashes. It may repeat that vote. A request from an earlier term is not eligible.
-# - *Log comparison.* A candidate is eligible only if its log is at least as up to date as the voter's. An equal log is
-#   good enough.
+# - *Log comparison.* A candidate is eligible only if its log is at least as up to date as the voter's.
 #
-# The voter should also set its `ElectionTimeout` timer when it starts, and reset it when it grants a vote. Repeating a
-# vote may reset the timer, but it does not have to. You will handle that timer in task 2, and it is checked from then
-# on.
+# The voter also sets its `ElectionTimeout` timer when it starts, and resets it when it grants a vote. That timer is
+# checked from task 2 on.
 # </details>
 
 
@@ -290,6 +287,9 @@ check("lab12", Voter, seed=seed, size=size)
 # Write the `Candidate`, which extends your `Voter`. Whenever its election timeout expires, it starts an election in the
 # next term and asks all of its peers for their votes. Once a majority of all nodes has voted for it, it becomes the
 # leader and announces this with a `Heartbeat`.
+#
+# Do not give up an election because of refusals. A refusal carries the voter's current term even if it answers an older
+# request, so the same voter may still vote for you in that term.
 #
 # | Name | Meaning |
 # |---|---|
@@ -396,39 +396,16 @@ check("lab12", Candidate, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# In the graded checks, every node now runs your code: under the model checker, in simulations with injected faults, and
-# as five real processes that are killed, paused and partitioned. One node also runs among test peers, which send
-# whatever correct nodes could send over a network with arbitrary delays. These safety properties must hold in every
-# run:
+# Nodes still vote and count as in tasks 1 and 2, but they may refuse any candidate once its term has a leader. The
+# checks test the primer's *one vote per term*, *election restriction* and *election safety*, and these properties:
 #
-# - *One vote per term.* A node votes for at most one candidate per term, counting its vote for itself.
-# - *Election restriction.* No node votes for a candidate whose log is less up to date than its own.
-# - *Leader quorum.* A node sends heartbeats in a term only after a majority has voted for it in that term. A leader
-#   that crashes restarts as a follower.
-# - *Election safety.* No two nodes send heartbeats in the same term.
-# - *Term monotonicity.* A node adopts a higher term from a `RequestVote` or a `Heartbeat`. Afterward, it sends no
-#   message with a lower term, except for copies of earlier ones, which do not postpone its next election. Once a node
-#   has sent a term, this holds even across a crash.
-#   A new election increases the term by exactly one. If a crash makes a node forget a term in which it has not voted,
-#   only this property fails.
-#
-# The remaining properties concern timing and cost:
-#
-# - *Election timeout.* A follower or a candidate starts an election when one election timeout has passed since it
-#   started, began its last election, granted a vote, or heard from the leader of its term. It must not start before the
-#   minimum timeout, or later than twice the maximum. Each timeout is drawn at random. The node may also reset the
-#   timer when it repeats a vote, receives a higher term, or receives a `Vote` that is not a duplicate. Otherwise,
-#   refusing a vote or receiving a stale heartbeat or a duplicated `Vote` must not reset it. A leader that steps down
-#   needs its election timer again.
-# - *Leader stability.* Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every
-#   running node, and the term no longer changes. This assumes that a majority is running and that messages take less
-#   than a tenth of the minimum timeout. At all times, nodes grant and count votes as in tasks 1 and 2, and a leader
-#   that hears from a majority keeps sending heartbeats, less than a minimum timeout apart.
-# - *Message complexity.* Under a stable leader, n nodes send at most 2(n − 1) messages per heartbeat interval on
-#   average, and no vote requests.
-#
-# Replying to a heartbeat or to a vote request that you refuse helps a stale node catch up sooner, but the checks do not
-# require these replies. Adopting a higher term from a reply helps in the same way, and it is not graded either.
+# - *Leader quorum.* A node sends heartbeats only in a term that it has won.
+# - *Term monotonicity.* A node adopts every higher term, and never returns to a lower one, even after a crash.
+# - *Election timeout.* A node that is not the leader starts an election after a random timeout. It resets that timer
+#   exactly when it starts, begins an election, grants a vote, hears from the leader of its term, or stops leading.
+# - *Leader stability.* A leader sends heartbeats to all peers until it sees a higher term. If a majority is running and
+#   messages are fast, a stable leader emerges within 30 maximum election timeouts of the last fault.
+# - *Message complexity.* Under a stable leader, n nodes send at most 2(n − 1) messages per heartbeat interval.
 # </details>
 
 

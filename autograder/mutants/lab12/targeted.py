@@ -3,7 +3,7 @@
 from functools import partial
 
 from autograder.mutants import listed, retargeted
-from autograder.mutants.lab12 import COMPLEXITY, COUNTING, GRANTING, LOG_COMPARISON, QUORUM, STABILITY, TIMEOUT
+from autograder.mutants.lab12 import COMPLEXITY, COUNTING, GRANTING, LOG_COMPARISON, STABILITY, TIMEOUT
 
 mutant = partial(listed, "lab12")
 again = partial(retargeted, "lab12")
@@ -11,7 +11,6 @@ again = partial(retargeted, "lab12")
 REPLY = "self.send(leader, HeartbeatReply(self.term))"
 HEARTBEAT = "self.broadcast(Heartbeat(self.term))"
 REQUEST = "RequestVote(self.term, self.last_log_index, self.last_log_term)"
-RESTART_AS_FOLLOWER = 'self.role = "follower"\n        self.await_leader()\n        ### END'
 
 TARGETED = [
     again("ignores its earlier vote", GRANTING),
@@ -25,20 +24,6 @@ TARGETED = [
         {f"self.broadcast({REQUEST})": f"self.send(self.peers[0], {REQUEST})"},
         COUNTING,
         STABILITY,
-    ),
-    mutant(
-        "leads after a restart: the role is stored",
-        {
-            'self.role = "leader"': 'self.role = "leader"\n        self.storage["led"] = self.term',
-            RESTART_AS_FOLLOWER: (
-                'self.role = "follower"\n'
-                "        self.await_leader()\n"
-                '        if self.storage.get("led") == self.term:\n'
-                "            self.become_leader()\n"
-                "        ### END"
-            ),
-        },
-        QUORUM,
     ),
     mutant(
         "followers send heartbeats: each heartbeat is answered with a stale one",
@@ -57,11 +42,6 @@ TARGETED = [
             ),
         },
         STABILITY,
-    ),
-    mutant(
-        "followers ask for votes: each heartbeat is answered with a stale request",
-        {REPLY: f"self.send(leader, {REQUEST.replace('self.term', '0')})"},
-        COMPLEXITY,
     ),
     mutant("double replies: each heartbeat is answered twice", {REPLY: f"{REPLY}\n        {REPLY}"}, COMPLEXITY),
     again("uses a fixed timeout", TIMEOUT),

@@ -1,6 +1,5 @@
 """The graded properties of lab12, in the order of its tasks."""
 
-from collections import Counter
 from itertools import pairwise
 
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
@@ -44,6 +43,7 @@ from ds101.labs.lab12.stages import (
 from ds101.labs.ruled_out import RuledOut, Sighting
 from ds101.labs.specification import property_of
 from ds101.labs.stages.analysis.handler_runs import handler_runs
+from ds101.labs.stages.analysis.message_cost import itemized
 from ds101.text import distinguish
 from ds101.trials import Run
 from ds101.trials.faults.fault_timeline import Span
@@ -147,13 +147,8 @@ REACHES_ALL = Requirement(
     "To which peers does the leader send each heartbeat? Does it keep sending to a peer that has not replied for a "
     "while?",
 )
-NO_VOTE_REQUESTS = Requirement(
-    "No node asks for votes while there is a stable leader.",
-    "Which of your handlers send a RequestVote? Does a candidate stop asking once it hears from the leader of its "
-    "term?",
-)
 FEW_MESSAGES = Requirement(
-    "Under a stable leader, n nodes send at most 2(n-1) messages per heartbeat interval on average.",
+    "Under a stable leader, n nodes send at most 2(n-1) messages per heartbeat interval.",
     "How many heartbeats does the leader send per interval? Which messages does each one trigger, and do those "
     "trigger further replies?",
 )
@@ -171,9 +166,8 @@ FEW_MESSAGES = Requirement(
     trace_filter=protocol_events,
 )
 def election_timeout(run: Run) -> CheckResult:
-    """A node starts an election when it has neither granted a vote nor heard from the leader of its term for one random
-    election timeout: no earlier than the minimum, and no later than twice the maximum. Repeating a vote, or receiving
-    a Vote that is not a duplicate, may reset the timer, but neither has to.
+    """A node that is not the leader starts an election after a random timeout. It resets that timer when it starts,
+    begins an election, grants a vote, hears from the leader of its term, or stops leading.
     """
     rules = (RuleGroup.TIMES_OUT, RuleGroup.TIMES_OUT_AFTER_LEADING, RuleGroup.RANDOMIZES_TIMEOUT)
     return check_rules(run, *rules)
@@ -192,9 +186,9 @@ def election_timeout(run: Run) -> CheckResult:
     trace_filter=protocol_events,
 )
 def leader_stability(run: Run) -> CheckResult:
-    """Nodes grant and count votes as in tasks 1 and 2, and a leader that hears from a majority keeps sending
-    heartbeats. Starting 30 maximum election timeouts after the last fault, one leader's heartbeats reach every running
-    node and the term no longer changes, if a majority is running and delays are below a tenth of the minimum timeout.
+    """Nodes grant and count votes as in tasks 1 and 2, and a leader sends heartbeats to all peers until it sees a
+    higher term. If a majority is running and messages are fast, a stable leader emerges within 30 maximum election
+    timeouts of the last fault.
     """
     voting = (RuleGroup.VOTES_FOR_BETTER_LOG, RuleGroup.VOTES_FOR_EQUAL_LOG, RuleGroup.VOTES_ON_REQUEST)
     leading = (RuleGroup.ASKS_ALL_PEERS, RuleGroup.LEADS_PROMPTLY, RuleGroup.KEEPS_LEADING)
@@ -253,35 +247,22 @@ def _instability(period: StablePeriod) -> tuple[Requirement, str, float, list[Ev
     liveness=True,
 )
 def message_complexity(run: Run) -> CheckResult:
-    """While there is a stable leader and no faults, the nodes send at most 2(n-1) messages per heartbeat interval on
-    average, and no vote requests.
-    """
+    """Under a stable leader, n nodes send at most 2(n-1) messages per heartbeat interval."""
     period = stable_period(run)
     unstable = inconclusive("No leader was stable for long enough to count its messages.")
     if period is None or _instability(period)[1]:
         return unstable
     if not period.was_prompt and period.longest_delay > SLACK:  # A backlog of replies would inflate the count.
         return unstable
-    leader, _ = period.leaders[0]
-    shown = Span(period.begins, period.begins + 2 * period.interval)
-    for position, send in enumerate(period.sends):
-        if send.type == "RequestVote":
-            heartbeats = [earlier for earlier in period.sends[:position] if earlier.type == "Heartbeat"]
-            if not period.was_prompt or not heartbeats:
-                return unstable
-            problem = f"{send.src} asked for votes in term {send.body['term']}, although {leader} was the leader."
-            span = Span(send.at - period.interval, send.at)
-            return broken(problem, evidence=span, rule=NO_VOTE_REQUESTS, about=[send, heartbeats[-1]])
-    counts = Counter(send.type for send in period.sends)
     intervals = period.seconds / period.interval
     limit = 2 * (len(run.classes) - 1)
-    if counts.total() <= limit * (intervals + PARTIAL_INTERVALS):
+    if len(period.sends) <= limit * (intervals + PARTIAL_INTERVALS):
         return holds()
-    rates = {name: distinguish(count / intervals, limit, spec=(".1f", ""))[0] for name, count in counts.items()}
-    averages = ", ".join(f"{rate} {name}" for name, rate in sorted(rates.items()))
+    rate, _ = distinguish(len(period.sends) / intervals, limit, spec=(".1f", ""))
     return broken(
-        f"The average heartbeat interval had {averages}, but the limit is {limit} messages.",
-        evidence=shown,
+        f"Under a stable leader, the nodes sent {rate} messages per heartbeat interval, but the limit is {limit} "
+        f"messages. They sent these in {intervals:.0f} intervals:\n{itemized(run.trace, period.sends)}",
+        evidence=Span(period.begins, period.begins + 2 * period.interval),
         rule=FEW_MESSAGES,
     )
 
@@ -335,9 +316,8 @@ def election_restriction(run: Run | View) -> CheckResult:
     trace_filter=protocol_events,
 )
 def term_monotonicity(run: Run) -> CheckResult:
-    """A node that receives a RequestVote or a Heartbeat with a higher term moves to that term, and then sends no
-    message with a lower term, except for copies of earlier ones. It may adopt or ignore the term of a reply. A term
-    that the node has sent survives a crash. An election moves to the next term.
+    """A node adopts every higher term, and never returns to a lower one, even after a crash. An election moves to the
+    next term.
     """
     return check_rules(run, RuleGroup.SENDS_CURRENT_TERM, RuleGroup.INCREMENTS_TERM)
 
@@ -355,7 +335,7 @@ def term_monotonicity(run: Run) -> CheckResult:
 )
 def leader_quorum(run: Run) -> CheckResult:
     """A node sends heartbeats in a term only after it has received votes in that term from a majority of all nodes.
-    Each vote counts once, including its own. A leader that crashes restarts as a follower.
+    Each vote counts once, including its own.
     """
     return check_rules(run, RuleGroup.LEADS_WITH_MAJORITY)
 

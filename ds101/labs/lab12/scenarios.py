@@ -10,6 +10,7 @@ from ds101.history import Call
 from ds101.labs.lab12.given import LOGS
 from ds101.labs.lab12.harness import FAST, GRANT, HEARTBEAT, REFUSAL, REPLY, REQUEST, PeerAction
 from ds101.labs.lab_system import LabSystem
+from ds101.labs.stages.fault_series import fault_series
 from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials import fault_types as faults
 from ds101.trials.fault_event import FaultEvent
@@ -24,6 +25,7 @@ RECOVERY_TIMEOUTS = 30  # A stable leader must exist this many maximum election 
 OBSERVED_TIMEOUTS = 4  # The stable leader is observed for at least this many maximum election timeouts.
 SETTLE_TIMEOUTS = RECOVERY_TIMEOUTS + OBSERVED_TIMEOUTS + 5  # The last duplicates may arrive long after their fault.
 MAX_EQUAL_TIMEOUTS = 20  # Even a solution that rounds its timeouts to a few values does not draw this many equal ones.
+CHURN_TIMEOUTS = 20  # A series of faults that follow the leader lasts this many maximum election timeouts.
 STARTUP_SLACK = 0.3  # In seconds. The clock of a real cluster starts before its fault schedule does.
 LEADER_FAULTS = (faults.ISOLATE_BUSIEST, faults.CRASH_BUSIEST)
 ALL_FAULTS = (*faults.CRASHES, faults.PAUSE, *faults.PARTITIONS, *LEADER_FAULTS, *faults.UNRELIABLE_LINKS)
@@ -393,7 +395,11 @@ def recovery(random: Random) -> LabSystem:
 
 
 def slow_recovery(is_minority_down: bool, n: int, timing: Settings, random: Random) -> LabSystem:
-    """A whole cluster with different clocks, which must recover although its messages are as slow as they may be."""
+    """A whole cluster with different clocks, which must recover although its messages are as slow as they may be.
+
+    Before the other faults, one leader after another is cut off. Unlike a crash, that leaves its attributes and timers
+    in place. If a minority is down, the same node has to win again each time.
+    """
     shortest, longest = timing["ELECTION_TIMEOUT"]
     events = []
     for number, node in enumerate(_best_logs_first(n)):
@@ -402,10 +408,13 @@ def slow_recovery(is_minority_down: bool, n: int, timing: Settings, random: Rand
         events += [crash, FaultEvent(0.0, "skew", (node, ("offset", random.uniform(0, 100) * longest)), number)]
         if not is_minority_down or number >= (n - 1) // 2:
             events.append(restart)
+    churn = faults.Window(2 * longest, CHURN_TIMEOUTS * longest, longest)
+    events += fault_series(random, [faults.ISOLATE_BUSIEST], node_names(n), churn, length=(1, 2), gap=(1, 3))
     # The restart after a generated crash could revive the minority.
     kinds = (faults.PAUSE, *faults.PARTITIONS, *faults.UNRELIABLE_LINKS) if is_minority_down else ALL_FAULTS
     system = LabSystem(nodes=n, unit=shortest, settings=timing, max_operations=0, faults=kinds, fixed_faults=events)
-    return replace(system, max_outage=3, settle=SETTLE_TIMEOUTS * longest, latency=(shortest / 40, shortest / 10.1))
+    latency = (shortest / 40, shortest / 10.1)
+    return replace(system, warm_up=churn.end, max_outage=3, settle=SETTLE_TIMEOUTS * longest, latency=latency)
 
 
 def at_limits(systems: Sequence[Callable[..., LabSystem]], random: Random, size: int) -> Iterator[Trial]:

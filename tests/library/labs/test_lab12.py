@@ -297,11 +297,7 @@ def test_one_leader_that_reaches_every_node_after_the_deadline_is_stable() -> No
     assert leader_stability.check(run_of(builder)).verdict is message_complexity.check(run_of(builder)).verdict is HOLDS
     for peer in ("n1", "n2"):
         builder.message("n3", peer, request(2), DEADLINE + 0.1)
-    assert leader_stability.check(run_of(builder)).verdict is HOLDS
-    assert (
-        message_complexity.check(run_of(builder)).headline
-        == "n3 asked for votes in term 2, although n1 was the leader."
-    )
+    assert leader_stability.check(run_of(builder)).verdict is message_complexity.check(run_of(builder)).verdict is HOLDS
 
 
 @pytest.mark.parametrize(
@@ -343,7 +339,9 @@ def test_one_extra_message_per_heartbeat_exceeds_the_limit() -> None:
     builder = TraceBuilder(delay=0.001)
     lead(builder, "n1", 3, 0.2, RECOVERY_SECONDS)
     lead(builder, "n1", 3, 0.2, RECOVERY_SECONDS, to=("n2",))
-    assert "the limit is 4 messages" in message_complexity.check(run_of(builder)).headline
+    headline = message_complexity.check(run_of(builder)).headline
+    assert "the limit is 4 messages" in headline
+    assert "× `HeartbeatReply`, sent on receiving `Heartbeat`" in headline
 
 
 # The lab's helpers and diagram

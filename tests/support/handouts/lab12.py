@@ -202,7 +202,7 @@ CLAIMS = [
         for part, n in product(PARTS, (3, 4, 5))
     ),
     *(
-        claim("whatever correct nodes could send", f"a {role} gets a {age} {name}", RAFT, receives, role, name, sign)
+        claim("can arrive many terms later", f"a {role} gets a {age} {name}", RAFT, receives, role, name, sign)
         for role, name, (age, sign) in product(ROLES, MESSAGES, (("stale", -1), ("newer", 1)))
     ),
     *(
@@ -222,9 +222,9 @@ CLAIMS = [
         for part, signs in product(("Voter", "Raft"), ((1, -1), (0, 1), (0, 0), (0, -1), (-1, 1)))
     ),
     *(
-        claim("Each timeout is drawn at random", f"many timeouts after {reason}", [TIMEOUT], keeps_timing_out, reason)
+        claim("after a random timeout", f"many timeouts after {reason}", [TIMEOUT], keeps_timing_out, reason)
         for reason in ("ElectionTimeout", "Heartbeat", "RequestVote")
     ),
-    claim("this holds even across a crash", "an election follows a restart", RAFT, campaigns_after_restart),
+    claim("even after a crash", "an election follows a restart", RAFT, campaigns_after_restart),
 ]
 UNTESTED = {"Its election timeouts are 1.5 to 3 seconds": "This describes the panel."}
