@@ -168,13 +168,14 @@ class Store(Leader):
         self.callers: dict[tuple[str, int], str] = {}  # The address of each request's latest attempt.
         self.load_snapshot()
 
-    def take_office(self) -> None:
-        self.callers = {}  # The requests of an earlier term may never be applied here.
-        super().take_office()
-
     def load_snapshot(self) -> None:
         self.table, self.sessions = self.journal.state or ({}, {})
         self.commit_index = self.journal.start
+        # This node will never apply the entries that the snapshot covers, so nothing else would remove their callers.
+        for client, number in list(self.callers):
+            latest, _ = self.sessions.get(client, (0, None))
+            if number < latest:
+                del self.callers[client, number]
 
     def submit(self, request: Request, client: str) -> None:
         if self.is_leader:
