@@ -203,7 +203,8 @@ def _with_rule(card: Card, rule: str, label: str = "") -> Card:
     """End the detail with the broken rule, unless the message already states it."""
     if rule.rstrip(".").lower() in f"{card.headline} {card.detail}".lower():
         return card
-    return replace(card, detail=f"{card.detail.strip()} {label}{rule}".strip())
+    separator = "\n" if card.detail.rstrip()[-1:] not in ".?" else " "  # The detail may end in a list of costs.
+    return replace(card, detail=f"{card.detail.strip()}{separator}{label}{rule}".strip())
 
 
 def _or_leftover(card: Card) -> Card:
