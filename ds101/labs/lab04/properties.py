@@ -339,8 +339,8 @@ MAX_MOVED_KEYS = 3  # A bug that moves no more keys than this costs only the poi
 STABLE_CHOICE = Requirement(
     "A key that goes to one backend while another is healthy never goes to the second while the first is healthy.",
     "Does your choice depend on anything but the key and the names of the healthy backends, such as their number, "
-    "their order, a cache, a random value or Python's `hash`? Does your ring have so few positions that two points "
-    "can collide?",
+    "their order, earlier outages, a cache, a random value or Python's `hash`? Does your ring have so few positions "
+    "that two points can collide?",
 )
 FAIR_SHARE = Requirement(
     "Each healthy backend gets between a third of its fair share of the keys and twice that share.",

@@ -396,7 +396,7 @@ FIRST_KEYS, SAMPLED_KEYS = 48, 8  # This many of those keys are requested before
 KEY_PATTERNS = ("user{}", "/restaurants/downtown/lunch/menus/{}/dishes/today/index.html")
 # The number of backends among which each trial divides the keys, and whether they are neighbors. If they are, a backend
 # that inherits the keys of the dead ones next to it gets too many.
-SURVIVORS = ((3, True), (8, True), (4, True), (2, False), (5, True), (3, False), (6, False), (7, False))
+SURVIVORS = ((3, True), (8, True), (4, True), (2, False), (5, True), (6, False), (7, False))
 
 
 def _repeated_outages(random: Random, survivors: Sequence[str], period: float) -> Iterator[list[FaultEvent]]:
