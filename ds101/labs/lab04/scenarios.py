@@ -454,17 +454,16 @@ def keys_during_outages(random: Random, size: int) -> Iterator[Trial]:
 
 def mass_outages(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials in which at least half of eight backends fail at once, and again just after they have recovered."""
-    backends = EIGHT_BACKENDS
     for index in range(6 * size):
         period = random.choice((0.05, 0.1))
-        settings = {"PERIOD": period, "TIMEOUT": period, "service": (period / 50,) * len(backends)}
+        settings = {"PERIOD": period, "TIMEOUT": period, "service": (period / 50,) * len(EIGHT_BACKENDS)}
         workload = stream(["home"], rate=1, begin=1.9 * period)
         outages = []
         begin = random.uniform(2, 3) * period
-        for failing in (len(backends) - index % 2, random.randint(4, 8)):
+        for failing in (len(EIGHT_BACKENDS) - index % 2, random.randint(4, 8)):
             end = begin + 7 * period
             verb = random.choice(("crash", "pause"))
-            for node in random.sample(backends, failing):
+            for node in random.sample(EIGHT_BACKENDS, failing):
                 outages.append(list(begin_and_end(round(begin, 4), round(end, 4), verb, node)))
             # Earlier requests would give a balancer that updates its list for each request time to catch up.
             first_at = begin + (5.05 if index % 4 < 2 else 4.2) * period
@@ -510,22 +509,17 @@ def shrinking_cluster(random: Random, size: int) -> Iterator[Trial]:
     """
     all_keys = [key for _ in range(size) for key in _spread_keys(random, 512)]
     trials = 8 * size  # One large trial would be too slow to shrink.
-    for index in range(trials):
-        yield _departures(random, all_keys[index::trials])
-
-
-def _departures(random: Random, keys: Sequence[str]) -> Trial:
-    """Request the keys before and after the first three backends have failed."""
     settings = {"PERIOD": 0.4, "TIMEOUT": 0.2, "service": (0.001,) * 8}
     crashes = [list(begin_and_end(1.1, 3.6, "crash", node)) for node in EIGHT_BACKENDS[:3]]
-    calls: list[Call] = []
-    for begin in (0.65, 3.15):
-        # Requests that overlap would interleave differently after each removal, which stalls shrinking.
-        requests = stream(keys, rate=160, begin=begin, first_id=len(calls) + 1)
-        calls += chain.from_iterable(requests.values())
-    # One client makes all requests for a key, so shrinking can remove every other client at little cost.
-    workload = {f"c{client + 1}": calls[client::8] for client in range(8)}
-    return with_faults(_steady_trial(random, workload, settings), crashes)
+    for index in range(trials):
+        calls: list[Call] = []
+        for begin in (0.65, 3.15):
+            # Requests that overlap would interleave differently after each removal, which stalls shrinking.
+            requests = stream(all_keys[index::trials], rate=160, begin=begin, first_id=len(calls) + 1)
+            calls += chain.from_iterable(requests.values())
+        # One client makes all requests for a key, so shrinking can remove every other client at little cost.
+        workload = {f"c{client + 1}": calls[client::8] for client in range(8)}
+        yield with_faults(_steady_trial(random, workload, settings), crashes)
 
 
 def new_interpreter(random: Random, size: int) -> Iterator[Trial]:
