@@ -116,7 +116,7 @@ from ds101.labs.lab03 import Ack, AckTimeout, Detector, Heartbeat, Ping, PingReq
 # - *Completeness.* Suspect a peer once its silence reaches `TIMEOUT`, and until its next heartbeat arrives.
 # - *Accuracy.* Never start to suspect a peer whose silence is shorter than `TIMEOUT`.
 #
-# A verdict may be up to two rounds late. Send each peer at most two messages per round, even during faults.
+# A verdict may be up to two rounds late. Over any 20 rounds, send each peer at most two messages per round.
 # </details>
 
 

@@ -218,5 +218,6 @@ CLAIMS.append(
 )
 
 UNTESTED = dict.fromkeys(
-    ("up to two rounds late", "at most two messages per round"), "This limits the solution, and applies to every trial."
+    ("up to two rounds late", "Over any 20 rounds, send each peer at most two messages per round"),
+    "This limits the solution, and applies to every trial.",
 )
