@@ -61,8 +61,8 @@ def evidence_for(monkeypatch):
     monkeypatch.setattr(sys, "gettrace", lambda: None)  # A step is not recorded under a coverage tool.
     monkeypatch.setattr(repetition, "MAX_SECONDS", 600)
 
-    def gather(body, play=adds):
-        source = SOURCE % indent(dedent(body).strip(), 8 * " ")
+    def gather(body, play=adds, template=SOURCE):
+        source = template % indent(dedent(body).strip(), 8 * " ")
         monkeypatch.setitem(linecache.cache, "counter.py", (0, None, source.splitlines(keepends=True), "counter.py"))
         names = {each.__name__: each for each in (Node, on, Add, Look, Total, NotYet, sys)}
         names |= {"__name__": __name__, "calls": count(10), "SEEN": []}
@@ -204,6 +204,30 @@ def origins(shown):
 
 def test_an_error_is_shown_with_the_write_of_the_state_that_it_used(evidence_for):
     assert origins(evidence_for("abs(self.total)\nself.total = None")) == ["self.total = None"]
+
+
+READS_AN_ITEM = """\
+class Counter(Node):
+    def start(self):
+        self.totals = [0]
+
+    @on(Add)
+    def add(self, request, sender):
+        self.position = request.amount
+
+    def total_at(self, index):
+        return self.totals[index]
+
+    @on(Look)
+    def look(self, request, sender):
+%s
+"""
+
+
+def test_an_index_error_is_shown_with_the_handler_that_wrote_the_index(evidence_for):
+    shown = evidence_for("self.send(sender, Total(self.total_at(self.position)))", template=READS_AN_ITEM)
+    assert marked(shown) == ["return self.totals[index]"]
+    assert "self.position = request.amount" in [line.text.strip() for line in shown.code.lines]
 
 
 @pytest.mark.parametrize(("code", "expected"), [("self.total = 1\n", True), ("self.now()\n", False), ("if 1: ", False)])
