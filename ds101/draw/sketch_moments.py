@@ -40,6 +40,7 @@ class Moment:
         earlier_call: The call that an old message answers.
         fields: The event's body, in the form that is shown.
         early_send: The send of a message that is listed where it was sent, and not where it arrived.
+        ends_after_sketch: Whether this is a call whose reply was sent after the time that the sketch covers.
     """
 
     event: Event
@@ -56,6 +57,7 @@ class Moment:
     earlier_call: Moment | None = None
     fields: Mapping[str, Any] = field(default_factory=dict)
     early_send: Event | None = None
+    ends_after_sketch: bool = False
 
     @property
     def kind(self) -> str:
@@ -115,7 +117,8 @@ class Moment:
         """The full description, which for a call includes its outcome."""
         if self.kind == "invoke":
             progress = self.reply.text + self.reply.fate if self.reply else "pending"
-            return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else progress}")
+            when = f" only at {self.reply.event.at:.3f} s" if self.reply and self.ends_after_sketch else ""
+            return plain(f"{self.event.detail} → {self.outcome.note if self.outcome else progress}{when}")
         return plain(self.note) or call_text(self.event.type, self.fields, MAX_VALUE_LENGTH)
 
     @property

@@ -111,6 +111,18 @@ def test_a_span_ends_the_picture(run):
     assert run.sketch(evidence=Span(0, 3)).text == ("1.000 s  n1: Tick fires", "3.000 s  n1 → n2: Beat(number=0)")
 
 
+@pytest.mark.parametrize(("end", "when"), [(50, " only at 65.000 s"), (70, "")])
+def test_a_call_that_is_answered_after_the_deadline_says_when(run, end, when):
+    invoked = run.add("invoke", "c1", type="Wait", detail="Wait()")
+    received = run.message("c1.1", "n1", "Wait", invoked)
+    focus = run.add("fire", "n1", type="Tick")
+    run.heartbeats(15)
+    run.message("n1", "c1.1", "Finished", received)
+    run.add("ok", "c1", invoked, detail="Finished()")
+    picture = run.sketch(focus=focus, about=[focus], evidence=Span(0, end))
+    assert f"0.000 s  To n1: Wait() → Finished(){when}" in picture.text
+
+
 @pytest.mark.parametrize(("timed", "last"), [(True, "3.000 s  c1: no reply in 3.00 s"), (False, "c1: no reply")])
 def test_a_missing_reply_is_drawn_with_its_time_if_the_run_has_a_clock(run, timed, last):
     run.call("Read", None)
