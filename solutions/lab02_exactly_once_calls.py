@@ -409,7 +409,8 @@ check("lab02", Server, seed=seed, size=size)
 #
 # The graded checks use deadlines from 0.6 to 8 seconds.
 #
-# - Retry the `Request` every `RETRY` seconds for about three quarters of that time. After that, send `Cancel` instead.
+# - Retry the `Request` for about three quarters of that time. After that, send `Cancel` instead. You may wait longer
+#   than `RETRY` between retries, but the outcome must be `Done` if the second half of the time has no faults.
 # - Report `Done` or `Failed` when, and only when, you have received the corresponding answer for the current operation.
 #   Answers to earlier operations may still arrive.
 # - If the deadline comes without an answer, report `Unknown`.
@@ -616,8 +617,8 @@ operate("lab02", Server, Client)
 # - Each incarnation takes a positive number that is higher than all earlier ones.
 # - The server answers a `Request` or `Cancel` with `Refused` unless it carries the current incarnation number.
 # - The client starts with incarnation 0, and learns the current number only from refusals.
-# - An operation that was addressed to an earlier incarnation may end as `Unknown` at once. After the new incarnation
-#   has refused it, later operations must succeed again, even if an old refusal arrives late.
+# - An operation that was addressed to an earlier incarnation may end as `Unknown` at once. If its refusal reaches the
+#   client before it ends, later operations must succeed again, even if an older refusal arrives afterward.
 # </details>
 
 

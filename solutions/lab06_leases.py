@@ -257,7 +257,8 @@ lease_timeline()
 # Write the `LockService`, which leases the lock to one node at a time and gives each turn a higher token. A node that
 # wants the lock sends `Acquire` every `RENEWAL` seconds, both while it waits and while it holds the lock, so a lost
 # request is soon repeated. The service replies only when it grants the lock, and each `Granted` carries the `asked_at`
-# of that node's latest request. The starter code and the reports call these nodes the service's clients.
+# of that node's latest request, which is the one that arrived last. The starter code and the reports call these nodes
+# the service's clients.
 #
 # <!-- steps of LockService, folded after 3 -->
 #

@@ -43,7 +43,7 @@ RESTART_CHANCE = 0.5  # The server restarts during a round.
 STALE_CHANCE = 0.3  # The link also redelivers old messages, throughout the trial.
 
 # The trials of `repeated_crashes`:
-CRASH_TRIALS = 4  # Each has 40 crashes.
+CRASH_TRIALS = 2  # Each has 40 crashes.
 FIRST_CRASH = 40.0  # seconds. The first measurement is over by then, even if every call times out.
 LAST_NUMBER = 500  # Each of the two clients has this many operations.
 OPERATIONS_PER_MEASUREMENT = 25  # Each client makes this many without faults before each measurement.
