@@ -357,9 +357,10 @@ check("lab07", Worker, seed=seed, size=size)
 #   after all reduce tasks are done.
 # - *Parallel speedup.* Without faults, four workers complete a job of at least seven map tasks and five reduce tasks
 #   more than twice as fast as one.
-# - *Straggler tolerance.* Once faults end, every client that sends `Wait` receives `Finished` within
-#   `2 * TASK_TIMEOUT * (tasks + workers)` seconds, counting both phases' tasks. Up to four workers, but never all, may
-#   stay slow or down forever. A crashed coordinator may forget its clients.
+# - *Straggler tolerance.* The job finishes within `2 * TASK_TIMEOUT * (tasks + workers)` seconds after the faults end,
+#   counting both phases' tasks. Every client that sends `Wait` receives `Finished` by that deadline, or promptly if it
+#   asks after the deadline. Up to four workers, but never all, may stay slow or down forever. A crashed coordinator may
+#   forget its clients.
 # - *End-to-end correctness.* With your own workers, these rules still hold, and the output equals that of the primer's
 #   program.
 # </details>

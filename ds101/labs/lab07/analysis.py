@@ -91,6 +91,12 @@ def stable_since(run: Run) -> Seconds:
     return max(run.last_fault_at, max(arrivals, default=0.0))
 
 
+def end_of_faults(run: Run) -> str:
+    """Return a further line for the headline of a missed deadline, or an empty string if the run had no faults."""
+    stable = stable_since(run)
+    return f"\nThe faults ended at {stable:.2f} s, and the time limit is {time_limit(run):.2f} s." if stable else ""
+
+
 def first_reports(run: Run) -> dict[Task, Seconds]:
     """Return the time at which a worker first reported each of the job's tasks. It is infinite if none did."""
     times = dict.fromkeys(all_tasks(job_of(run)), inf)
@@ -120,7 +126,7 @@ def overdue_client(run: Run) -> str:
     client, asked_at, due = call
     return (
         f"The client {base_name(client)} sent Wait at {asked_at:.2f} s, "
-        f"but the coordinator had not sent Finished by the deadline at {due:.2f} s."
+        f"but the coordinator had not sent Finished by the deadline at {due:.2f} s.{end_of_faults(run)}"
     )
 
 

@@ -11,6 +11,7 @@ from ds101.labs.lab07.analysis import (
     all_tasks,
     assignments_until,
     difference,
+    end_of_faults,
     file_history,
     first_reports,
     hides_a_write,
@@ -459,8 +460,9 @@ def straggler_tolerance(run: Run) -> CheckResult:
     if unused := " or ".join(unused_workers(run)):
         cause = f"\nAfter the faults, the coordinator assigned tasks only to crashed workers, and none to {unused}."
     if end > limit and end > (due := stable_since(run) + limit):
+        headline = f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s."
         return broken(
-            f"No worker had finished {task.kind} task {task.number} by the deadline at {due:.2f} s.{cause}",
+            headline + end_of_faults(run) + cause,
             evidence=Span(0.0, due),
             rule=TASKS_REASSIGNED,
             about=stalled_task([event for event in run.trace if event.at <= due], task),

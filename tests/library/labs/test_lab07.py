@@ -188,7 +188,9 @@ def test_a_missed_deadline_names_the_running_worker_that_the_coordinator_has_for
     faults = FaultSchedule((*late_report, FaultEvent(0.506, "crash", ("n2",), 2)), 1.0)
     trial = Trial(None, seconds=10.0, faults=faults, latency=(0.001, 0.001), settings={"doomed": ["n2"]})
     run = trial.run(deploy(coordinator, 2 * [worker], splits=PAGES[:2], parts=3))
-    assert "only to crashed workers, and none to n3." in straggler_tolerance.check(run).headline
+    headline = straggler_tolerance.check(run).headline
+    assert "only to crashed workers, and none to n3." in headline
+    assert "The faults ended at 0.51 s, and the time limit is 7.00 s." in headline
 
 
 def test_the_deadline_waits_for_a_message_that_left_at_the_instant_when_its_delay_ended() -> None:
