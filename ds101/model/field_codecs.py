@@ -68,6 +68,8 @@ def codec_of(annotation: Any, aliases: tuple[Any, ...] = ()) -> FieldCodec:
             return union_codec(name, parts, arguments)
         if container is tuple and arguments and arguments[-1] is not Ellipsis:
             return _fixed_tuple(name, parts)
+        if container is dict and not parts:
+            return _untyped_dict(name)
         if container in (dict, frozendict, Mapping) and len(parts) in (0, 2):
             return _dict(name, container, *(parts or (_scalar(str), _anything)))
         if container in _BUILT_AS:
@@ -245,6 +247,24 @@ def _fixed_tuple(name: str, elements: Sequence[FieldCodec], cls: type[tuple[Any,
         return tuple.__new__(cls, map(call, decoders, wire))
 
     return FieldCodec(name, accepts, encode, decode, parts=parts)
+
+
+def _untyped_dict(name: str) -> FieldCodec:
+    """Return the codec of a plain `dict`, whose keys and values may be anything that `Any` accepts."""
+
+    def accepts(value: Any) -> bool:
+        return isinstance(value, dict) and _anything.accepts(value)
+
+    def decode(wire: Any) -> Any:
+        value = _anything.decode(wire)
+        if type(value) is not dict:
+            raise mismatch(wire, name)
+        return value
+
+    def parts(value: Any) -> Sequence[Part]:
+        return _anything.parts(value) if isinstance(value, dict) else []
+
+    return FieldCodec(name, accepts, _anything.encode, decode, parts=parts, untyped=True)
 
 
 def _dict(name: str, container: type, keys: FieldCodec, values: FieldCodec) -> FieldCodec:

@@ -115,6 +115,9 @@ def test_generated_messages_survive_the_stub_types_of_the_grader(sample):
     ("annotation", "value", "wire"),
     [
         (dict[str, Any] | Ping, {"a": 1}, {"a": 1}),
+        (dict, {"a": (1, 2)}, {"a": {"$tuple": [1, 2]}}),
+        (dict, {("n1", 1): "tea"}, {"$dict": [[{"$tuple": ["n1", 1]}, "tea"]]}),
+        (dict | None, {1: "one"}, {"$dict": [[1, "one"]]}),
         (Ping | None, Ping(1), {"type": "Ping", "body": {"n": 1}}),
         (Color | None, Color.RED, "RED"),
         (Color | str, Color.RED, [0, "RED"]),

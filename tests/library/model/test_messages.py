@@ -343,7 +343,6 @@ INVALID = [
     (tuple[int, str], (1,), "x must be a tuple[int, str], but it is (1,)."),
     (tuple[int, str], (1, 2), "x[1] must be a str, but it is 2 (an int)."),
     (dict[str, int], {1: 1}, "x must be a dict[str, int], but it is {1: 1}."),
-    (dict, {("n1", 1): 1}, "A plain dict has strings as keys. For other keys, use typing.Any as the type."),
     (dict[str, int], {"a": None}, "x['a'] must be an int, but it is None."),
     (set[int], {1, True + 1, "a"}, "x must be a set[int]"),
     (set[float], {1, 2.5}, "All elements of a set must have the same type."),
