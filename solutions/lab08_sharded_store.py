@@ -273,7 +273,7 @@ check("lab08", Controller, seed=seed, size=size)
 # <details><summary>Exact rules</summary>
 #
 # The check's controller may reassign a shard at any time, even during its migration. Ignore a configuration that is
-# older than one that you have received.
+# older than one that you have received since your latest start.
 #
 # - *Per-shard linearizability.* Each request takes effect at most once, between its first transmission and its first
 #   reply. A retry receives the same reply.

@@ -104,10 +104,10 @@ from ds101.labs.lab14 import (
 # - *Linearizability.* Each request is executed exactly once, at one instant between its first transmission and its
 #   first `Reply`. A request without a `Reply` may take effect later, or never. Every `Reply` to a client's latest write
 #   has the same value.
-# - *Availability.* Once a majority is running and connected, and any other nodes are down or cut off, a client that
-#   tries that majority in turn gets a `Reply` within 60 simulated seconds.
-# - *Bounded state.* With the same clients and keys, a node's attributes and storage never exceed their peak size in
-#   the first 100 requests by 50% or by 20 kB, even if another node is down or leaders keep changing.
+# - *Availability.* Once a majority is running and connected, and any other nodes are down or cut off entirely, a client
+#   that tries that majority in turn gets a `Reply` within 60 simulated seconds.
+# - *Bounded state.* With the same clients and keys, a node's attributes and storage grow by at most 50% and 20 kB
+#   beyond their peak size in the first 100 requests, even if another node is down or leaders keep changing.
 # </details>
 
 # %% nbgrader={"grade": false, "grade_id": "store", "locked": false, "schema_version": 3, "solution": true, "task": false}

@@ -180,7 +180,7 @@ CLAIMS = [
         SHARDED,
         lambda run: any(route[:1] == route[1:2] for route in owners(run).values()),
     ),
-    claim("With the same clients and keys", "three nodes are measured", BOUNDED, partial(has_size, 3, 0)),
+    claim("grow by at most 50% and 20 kB", "three nodes are measured", BOUNDED, partial(has_size, 3, 0)),
     claim(
         "even if another node is down", "three nodes are measured while one is down", BOUNDED, partial(has_size, 3, 1)
     ),
