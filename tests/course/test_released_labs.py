@@ -15,6 +15,7 @@ WRAPPED_SUMMARY = re.compile(r'^( +"""[^"\n]+)\n +', re.MULTILINE)
 FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", re.DOTALL)
 SUGGESTION = re.compile(r"^(?:\*\*)?(\d+)\.[ *]", re.MULTILINE)
 MAX_WORDS_BEFORE_ANSWER = 1500
+MAX_WORDS_OF_RULES = 180  # A student should remember a task's rules after one reading.
 MAX_COLUMNS = 79  # The editor beside the workbench's panel wraps at about 82.
 
 released = cache(lab_notebooks.released)
@@ -93,6 +94,14 @@ def test_the_text_before_the_first_answer_is_short_and_states_the_system_model(l
     assert "System model" in visible
     words = [word for word in visible.split() if re.search(r"\w", word)]  # A table's borders are not words.
     assert len(words) <= MAX_WORDS_BEFORE_ANSWER
+
+
+@pytest.mark.parametrize("lab", WITH_TASKS)
+def test_the_exact_rules_of_each_task_are_short(lab: str) -> None:
+    text = "\n".join(cell.source for cell in released(lab).cells if cell.cell_type == "markdown")
+    rules = [fold[0] for fold in FOLD.finditer(text) if fold[1] == "Exact rules"]
+    assert rules
+    assert max(len(fold.split()) for fold in rules) <= MAX_WORDS_OF_RULES
 
 
 @pytest.mark.parametrize("lab", LABS)
