@@ -286,13 +286,13 @@ CLAIMS = [
         lambda run: shape(run) == (12, 13, 13) and max(first_reports(run).values()) > 100 * job_of(run).TASK_TIMEOUT,
     ),
     Claim(
-        "every client that sends Wait",
+        "Every client that sends Wait",
         "several clients wait",
         (STRAGGLERS, *BOTH),
         lambda run: asks(run, is_late=False) >= 3,
     ),
     Claim(
-        "every client that sends Wait",
+        "Every client that sends Wait",
         "a late client",
         (STRAGGLERS, *BOTH),
         partial(asks, is_late=True),
