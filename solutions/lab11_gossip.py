@@ -115,8 +115,8 @@ from ds101.labs.lab11 import Add, Count, Done, Gossip, Look, Peer, Remove, Round
 # - *Logarithmic dissemination.* All *n* nodes must list each item, exactly once, within 21 + 4⌈log₂ *n*⌉ rounds of the
 #   last request, pause or partition.
 # - *Message complexity.* Each node may send at most two messages to other nodes per round, averaged over any 30 rounds,
-#   and two more for each `Tell` that it receives. Replies count. Push-pull gossip with one random peer per round is
-#   allowed, but a central hub is not.
+#   and two more for each `Tell` that it receives. Replies count, with one exception: a node that contacts one random
+#   peer per round may always reply once to each peer that contacts it (push-pull gossip). A central hub is not allowed.
 # </details>
 
 

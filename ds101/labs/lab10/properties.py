@@ -10,6 +10,7 @@ from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.related_events import last_event, last_inputs
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
+from ds101.event_pairs import fault_intervals
 from ds101.explorer import View
 from ds101.history import History, Operation
 from ds101.labs.lab10.analysis import (
@@ -23,8 +24,8 @@ from ds101.labs.lab10.analysis import (
     where_stalled,
     write_counts,
 )
-from ds101.labs.lab10.given import Done, Put, Read, Refused, Stored, Value, Write
-from ds101.labs.lab10.scenarios import MAX_DELAY
+from ds101.labs.lab10.given import PERIOD, Done, Put, Read, Refused, Stored, Value, Write
+from ds101.labs.lab10.scenarios import CONVERGENCE_TIME, MAX_DELAY
 from ds101.labs.lab10.stages import (
     AVAILABLE,
     AVAILABLE_STAGES,
@@ -207,8 +208,8 @@ DISTINCT_SIBLINGS = Requirement(
 )
 SAME_SIBLINGS = Requirement(
     "Ten anti-entropy periods after the last fault and the last write, all nodes have the same siblings.",
-    "Does every node keep sending its state to every peer, even after a long partition or a restart? Can two writes "
-    "get the same dot, or can the result of a merge depend on which node performs it?",
+    "Does every node keep sending its state to every peer just as often during a long partition and after a restart? "
+    "Can two writes get the same dot, or can the result of a merge depend on which node performs it?",
     is_progress=True,
 )
 KEEPS_WRITES = Requirement(
@@ -230,6 +231,10 @@ def _describe(read: Operation) -> str:
 def _broken_at(run: Run, read: Operation, rule: Requirement, headline: str, *reasons: Operation) -> CheckResult:
     """Return a failure whose counterexample ends with this read, which contradicts the other operations."""
     inputs = last_inputs(run.trace, read.node, run.classes, until=read.began)
+    partitions = fault_intervals(run.trace.events, "partition")
+    longest = max((partition.ended_at - partition.begin.at for partition in partitions), default=0.0)
+    if longest > CONVERGENCE_TIME:
+        headline += f"\nBefore that, a partition had lasted {longest / PERIOD:.0f} periods."
     return broken(headline, evidence=Span(0.0, read.ended or read.began), rule=rule, about=[read, *reasons, *inputs])
 
 

@@ -13,6 +13,7 @@ from ds101.labs.stages.student_nodes import with_settings
 from ds101.model.messages import Message
 from ds101.text import distinguish
 from ds101.trials.system import node_names
+from ds101.world.client import PendingCall
 from ds101.world.faults import ANY_NODE
 
 NODES = ("n1", "n2", "n3")
@@ -22,6 +23,7 @@ RESEND = (
     "Any message can be lost, so keep sending each item, including those from other nodes. Either send your whole "
     "state to a new random peer in every round, or repeat an unacknowledged message after one round."
 )
+NO_WAITING = "After a restart, reply at once from the stored state. Do not wait for a peer, which may be unreachable."
 
 
 def _nodes(part: str, n: int = len(NODES)) -> NodesOf:
@@ -38,9 +40,16 @@ def _gossip(example: Example, rounds: int = CONVERGENCE_ROUNDS) -> None:
     example.world.wait(rounds * LONG_PERIOD)
 
 
+def _request(example: Example, node: str, request: Message) -> PendingCall:
+    call = example.start(node, request)
+    if last_event(example.world.trace.events, kind="restart") and example.reply_to(call) is None:
+        example.fail(f"After its restart, {node} sent no reply to the {type(request).__name__}.", hint=NO_WAITING)
+    return call
+
+
 def _update(example: Example, node: str, *requests: Message) -> None:
     for request in requests:
-        example.expect(node, request, Done)
+        example.expect_reply(_request(example, node, request), Done)
 
 
 def _update_if_written(example: Example, *requests: Message) -> bool:
@@ -60,7 +69,7 @@ def _update_unheard(example: Example, request: Message) -> None:
 
 def _expect_items(example: Example, items: list[str], *nodes: str) -> None:
     for node in nodes:
-        read = example.start(node, Look())
+        read = _request(example, node, Look())
         listed = example.expect_reply(read, Seen).items
         if sorted(listed) != sorted(items):
             different = [item for item in (*items, *listed) if listed.count(item) != items.count(item)]
@@ -88,7 +97,7 @@ def _fail_with_gossip(example: Example, headline: str, read: Operation, item: st
 
 def _expect_total(example: Example, amount: int, *nodes: str) -> None:
     for node in nodes:
-        read = example.start(node, Look())
+        read = _request(example, node, Look())
         total = example.expect_reply(read, Total)
         if total.amount != amount:
             example.fail(mismatch(node, total, Total(amount)), about=about_read(example.world.trace, read.operation))

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from math import ceil, log2
 from random import Random
 
@@ -10,7 +11,7 @@ from ds101.labs.lab11.given import Add, Count, Look, Remove, Tell
 from ds101.labs.lab_system import LabSystem
 from ds101.labs.stages.fault_series import fault_series
 from ds101.model.messages import Message
-from ds101.trials import Trial, Turn
+from ds101.trials import FullTrials, Trial, Turn
 from ds101.trials.fault_event import FaultEvent
 from ds101.trials.fault_schedule import begin_and_end
 from ds101.trials.fault_types import (
@@ -208,6 +209,8 @@ FEW_UPDATES = 3
 VISITS = 6  # The number of clients that come during lasting faults, and again just before those end.
 CLIENTS = 10  # With this many, even the largest batch of requests is done within one phase.
 PHASE = 4 * LONG_PERIOD  # Long rounds keep the number of large messages small.
+# By the number of nodes. A node that rarely contacts a silent peer is late only after partitions of some lengths.
+SPLIT_ROUNDS = {2: range(210, 250, 12), 4: range(30, 120, 12)}
 
 Task = Callable[[Random, int], LabSystem]  # Returns a task's system for a number of nodes.
 Updates = Callable[[Random, int], list[Message]]  # Draws this many updates, each of which changes the final value.
@@ -265,13 +268,20 @@ def divided_writers(task: Task, updates: Updates, n: int, writers: int, random: 
     return replace(system, fixed_faults=[*system.fixed_faults, *faults])
 
 
-def split_in_half(task: Task, updates: Updates, random: Random) -> LabSystem:
-    """Four nodes in two pairs. Each still hears from a peer, so it may give up on the other pair permanently."""
-    nodes = random.sample(node_names(4), 4)
-    system = _scripted(task(random, len(nodes)), _two_batches(random, updates, nodes))
-    end = round(PHASE + random.uniform(70, 110) * LONG_PERIOD, 6)
-    partition = begin_and_end(PHASE, end, "partition", sorted(nodes[:2]), sorted(nodes[2:]))
+def split_in_half(task: Task, updates: Updates, n: int, rounds: int, random: Random) -> LabSystem:
+    """Two halves that get no later requests. In a pair, each node still hears from a peer, and may neglect the rest."""
+    nodes = random.sample(node_names(n), n)
+    system = _scripted(task(random, n), _two_batches(random, updates, nodes))
+    end = round(PHASE + rounds * LONG_PERIOD, 6)
+    partition = begin_and_end(PHASE, end, "partition", sorted(nodes[: n // 2]), sorted(nodes[n // 2 :]))
     return replace(system, fixed_faults=[*system.fixed_faults, *partition])
+
+
+def split_trials(task: Task, updates: Updates, random: Random, size: int) -> Iterator[Trial]:
+    """Yield a trial for each size and length in `SPLIT_ROUNDS`."""
+    for n, lengths in SPLIT_ROUNDS.items():
+        for rounds in lengths:
+            yield from FullTrials(partial(split_in_half, task, updates, n, rounds))(random, size)
 
 
 def lasting_faults(task: Task, updates: Updates, sizes: Sequence[int], rounds: int, random: Random) -> LabSystem:

@@ -23,6 +23,7 @@ from ds101.labs.lab11 import (
     spread,
 )
 from ds101.labs.lab11.analysis import expectations, format_items, overdue_request
+from ds101.labs.lab11.ladder import TALLY_LADDER
 from ds101.labs.lab11.properties import (
     add_wins,
     counter_convergence,
@@ -31,6 +32,7 @@ from ds101.labs.lab11.properties import (
     observed_remove,
 )
 from ds101.labs.lab11.scenarios import AUDITOR
+from ds101.labs.ladders.climb import climb
 from ds101.trials import Trial
 from ds101.trials.fault_schedule import FaultSchedule, begin_and_end
 from ds101.verdict import Verdict
@@ -80,6 +82,46 @@ def test_a_node_may_reply_to_all_the_gossip_that_waited_during_its_pause():
     faults = FaultSchedule(tuple(begin_and_end(0.0, 20.0, "pause", "n1")), 20.0)
     trial = Trial(2, faults=faults, settings={"PERIOD": Peer.PERIOD}, settle=3.0)
     assert message_complexity.check(trial.run(PushPull, watch=False)).verdict is Verdict.HOLDS
+
+
+def test_push_pull_passes_even_if_one_node_must_reply_three_times_as_often_as_expected():
+    class Popular(Rumor):
+        def gossip(self, timer):
+            self.send(min(self.peers), Gossip({}))
+            self.set_timer(timer, after=self.PERIOD)
+
+        def listen(self, gossip, peer):
+            if gossip.state is not None:
+                self.send(peer, Gossip(None))
+
+    trial = Trial(4, settings={"PERIOD": Peer.PERIOD}, seconds=6.0)
+    assert message_complexity.check(trial.run(Popular, watch=False)).verdict is Verdict.HOLDS
+
+
+def test_a_node_that_waits_for_a_peer_after_a_restart_is_told_not_to():
+    class Waiting(Tally):
+        def start(self):
+            super().start()
+            self.is_waiting = bool(self.state)
+
+        def show(self, look, client):
+            if not self.is_waiting:
+                super().show(look, client)
+
+    result = climb(LAB, TALLY_LADDER, {"Tally": Waiting}).results[-1]
+    assert result.headline == "After its restart, n1 sent no reply to the Look."
+
+
+def test_an_addition_that_has_not_spread_is_shown_with_a_node_that_has_it_and_the_long_partition():
+    class Quiet(Basket):
+        def gossip(self, timer):
+            pass
+
+    faults = FaultSchedule(tuple(begin_and_end(0.0, 5.0, *PARTITION)), 5.0)
+    audit = {AUDITOR: [Call("n1", Look()), Call("n2", Look())]}
+    trial = Trial(2, workload={"ada": [ADD]}, faults=faults, settings={"PERIOD": Peer.PERIOD}, settle=3.0, audit=audit)
+    result = add_wins.check(trial.run(Quiet, watch=False))
+    assert result.headline.endswith(" n1 still lists the item.\nA partition lasted 50 rounds.")
 
 
 class Deferring(Tally):
