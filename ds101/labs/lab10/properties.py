@@ -10,7 +10,6 @@ from ds101.checks.linearizability.check import linearizable
 from ds101.checks.registers import Register
 from ds101.checks.related_events import last_event, last_inputs
 from ds101.checks.result import CheckResult, Requirement, broken, holds, inconclusive
-from ds101.event_pairs import fault_intervals
 from ds101.explorer import View
 from ds101.history import History, Operation
 from ds101.labs.lab10.analysis import (
@@ -25,7 +24,7 @@ from ds101.labs.lab10.analysis import (
     write_counts,
 )
 from ds101.labs.lab10.given import PERIOD, Done, Put, Read, Refused, Stored, Value, Write
-from ds101.labs.lab10.scenarios import CONVERGENCE_TIME, MAX_DELAY
+from ds101.labs.lab10.scenarios import MAX_DELAY
 from ds101.labs.lab10.stages import (
     AVAILABLE,
     AVAILABLE_STAGES,
@@ -35,6 +34,7 @@ from ds101.labs.lab10.stages import (
     MODEL_CHECK_STAGES,
 )
 from ds101.labs.specification import property_of
+from ds101.labs.stages.analysis.partitions import describe_partition
 from ds101.labs.stages.analysis.trace_filters import requests_and_faults
 from ds101.trace import Trace
 from ds101.trials import Run
@@ -231,10 +231,7 @@ def _describe(read: Operation) -> str:
 def _broken_at(run: Run, read: Operation, rule: Requirement, headline: str, *reasons: Operation) -> CheckResult:
     """Return a failure whose counterexample ends with this read, which contradicts the other operations."""
     inputs = last_inputs(run.trace, read.node, run.classes, until=read.began)
-    partitions = fault_intervals(run.trace.events, "partition")
-    longest = max((partition.ended_at - partition.begin.at for partition in partitions), default=0.0)
-    if longest > CONVERGENCE_TIME:
-        headline += f"\nBefore that, a partition had lasted {longest / PERIOD:.0f} periods."
+    headline += describe_partition(run, PERIOD, "periods")
     return broken(headline, evidence=Span(0.0, read.ended or read.began), rule=rule, about=[read, *reasons, *inputs])
 
 

@@ -35,13 +35,6 @@ def period_of(run: Run) -> float:
     return float(run.settings["PERIOD"])
 
 
-def partition_note(run: Run) -> str:
-    """Return a line for a failure that gives the length of the longest partition, unless all were short."""
-    partitions = fault_intervals(run.trace.events, "partition")
-    rounds = max((partition.ended_at - partition.begin.at for partition in partitions), default=0.0) / period_of(run)
-    return f"\nA partition lasted {rounds:.0f} rounds." if rounds > CONVERGENCE_ROUNDS else ""
-
-
 def format_items(items: Iterable[str], important: Container[str] = ()) -> str:
     """Format items for a report. A long list is abbreviated, and then begins with the `important` items."""
     listed = sorted(items)

@@ -277,7 +277,7 @@ def split_in_half(task: Task, updates: Updates, n: int, rounds: int, random: Ran
     return replace(system, fixed_faults=[*system.fixed_faults, *partition])
 
 
-def split_trials(task: Task, updates: Updates, random: Random, size: int) -> Iterator[Trial]:
+def splits(task: Task, updates: Updates, random: Random, size: int) -> Iterator[Trial]:
     """Yield a trial for each size and length in `SPLIT_ROUNDS`."""
     for n, lengths in SPLIT_ROUNDS.items():
         for rounds in lengths:
