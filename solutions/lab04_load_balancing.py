@@ -127,7 +127,8 @@ from ds101.labs.lab04 import (
 # <details><summary>Exact rules</summary>
 #
 # - *Health checking.* Send `Ping` to every backend, dead or alive, once per `PERIOD`. A backend is *healthy* if its latest
-#   `Pong` is less than three periods old, and *dead* otherwise. Any threshold from two to five periods passes.
+#   `Pong` is less than three periods old, and *dead* if it is older or there is none. Any threshold from two to five
+#   periods passes.
 # - *Forwarding.* When a `Request` arrives, forward it at once to one healthy backend, and only once. If none is healthy,
 #   reply with `Failed` at once.
 # - *Exactly one reply.* If the `Result` arrives within `TIMEOUT` seconds, send its value in a `Response` at once.
@@ -398,8 +399,8 @@ check("lab04", LeastLoaded, seed=seed, size=size)
 #
 # <details><summary>Exact rules</summary>
 #
-# Task 2's rules apply to every attempt, including the choice of a backend. Ignore the `Result` of an attempt that has
-# timed out.
+# Task 2's rules apply to every attempt, so if no backend is healthy when a retry is due, reply with `Failed`. Ignore
+# the `Result` of an attempt that has timed out.
 #
 # - *Retry budget.* The bucket starts with `MAX_TOKENS` tokens and never holds more. Every `Request` adds one, even if it
 #   fails at once.

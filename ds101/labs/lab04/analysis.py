@@ -101,7 +101,7 @@ USES_BUDGET = Requirement(
 LONGEST_BACKOFF = Requirement(
     "After attempt k times out, the retry waits at most `min(MAX_BACKOFF, BACKOFF * 2 ** (k - 1))` seconds.",
     "What is your limit after attempts 1, 2 and 3, and do you apply MAX_BACKOFF before or after the jitter? What does "
-    "your code do when the wait is over?",
+    "your code do when the wait is over, even if no backend is healthy?",
 )
 
 

@@ -212,8 +212,8 @@ NO_RETRY = "No request was retried."
 
 SPREAD_WAITS = Requirement(
     "The waits before retries are spread at random, and the longest ones come close to their limit.",
-    "Do you draw each wait at random, and between which two values? Does the limit double with each attempt? Do you "
-    "apply MAX_BACKOFF, or any other bound, before or after the draw?",
+    "Do you draw each wait at random, even after a backend has died, and between which two values? Does the limit "
+    "double with each attempt? Do you apply MAX_BACKOFF, or any other bound, before or after the draw?",
 )
 
 

@@ -336,7 +336,7 @@ def short_outages(random: Random, size: int) -> Iterator[Trial]:
 
 def total_outages(random: Random, size: int) -> Iterator[Trial]:
     """Yield trials in which a small retry budget is in use while the only backend comes and goes."""
-    for _ in range(10 * size):
+    for _ in range(8 * size):
         cost = random.choice((2, 3, 5))
         timeout = random.choice((0.1, 0.2))
         settings = {
@@ -357,6 +357,24 @@ def _with_outages(random: Random, settings: Settings, node: str) -> Trial:
         verb = random.choice(("crash", "pause"))
         outages.append(list(begin_and_end(begin, end, verb, node)))
     return with_faults(trial, outages)
+
+
+def lasting_outages(random: Random, size: int) -> Iterator[Trial]:
+    """Yield trials in which one of two backends, or both, lose a burst of attempts and are dead when those time out.
+
+    No other attempt times out, so ordinary backoffs cannot hide how the balancer treats these.
+    """
+    for failing, tokens in ((("n2",), 8), (("n2", "n3"), 301)) * size:
+        settings = {
+            "PERIOD": 0.1,
+            "TIMEOUT": 0.8,
+            "service": (0.01, 0.01),
+            **_retries(attempts=6, backoff=(0.1, 0.4), cost=1, tokens=tokens),
+        }
+        workload = stream(["home"] * (20 // len(failing)), rate=5000, begin=0.26)
+        workload |= stream(["home"], rate=1, begin=0.15, first_id=0)
+        crashes = [list(begin_and_end(0.25, 1.4, "crash", node)) for node in failing]
+        yield with_faults(_steady_trial(random, workload, settings), crashes)
 
 
 def endless_timeouts(random: Random, size: int, *, max_backoff: float = 0.8, requests: int = 73) -> Iterator[Trial]:

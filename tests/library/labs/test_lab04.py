@@ -1,5 +1,7 @@
 """The checks of lab 04 on handwritten runs, and the lab's pictures."""
 
+from random import Random
+
 import pytest
 
 from autograder.mutants import listed, mutant_named, reference
@@ -8,7 +10,7 @@ from ds101.labs.lab04 import Failed, Response, dead_backend, latencies, throughp
 from ds101.labs.lab04.analysis import Monitor, RuleGroup, monitor_of
 from ds101.labs.lab04.harness import behind
 from ds101.labs.lab04.properties import backoff, balance, health_checks, one_reply, retry_budget, round_robin
-from ds101.labs.lab04.scenarios import KEY_COUNT, stream
+from ds101.labs.lab04.scenarios import KEY_COUNT, lasting_outages, stream
 from ds101.labs.ladders.climb import climb
 from ds101.labs.specification import find_lab
 from ds101.trials import Trial
@@ -53,6 +55,17 @@ def test_the_monitor_counts_the_retries_that_the_budget_pays_for():
     assert not monitor.violations
     assert sum(map(len, monitor.backoffs.values())) == 3
     assert (len(list(run.sent(Failed))), len(list(run.sent(Response)))) == (3, 0)
+
+
+@pytest.mark.parametrize("name", ["quick failover", "parked retry"])
+def test_the_rule_for_backoffs_also_holds_while_backends_are_dead(name):
+    def verdicts(part):
+        trials = lasting_outages(Random(1), 1)
+        runs = [trial.run(lambda settings: behind(part, settings), watch=False) for trial in trials]
+        return {backoff.check(run).verdict for run in runs}
+
+    assert verdicts(Retrying) == {Verdict.HOLDS}
+    assert Verdict.BROKEN in verdicts(buggy(name))
 
 
 @pytest.mark.slow
