@@ -29,6 +29,12 @@ RECEIVE_LOOP = """\
         for reply in decoder.feed(data):
             return reply
 """
+IGNORE_ERROR = "pass  # One client's failure must not stop the server."
+DRAIN = """\
+with __import__("contextlib").suppress(OSError):
+                    connection.shutdown(socket.SHUT_WR)
+                    while connection.recv(65536):
+                        pass"""
 
 MUTANTS = [
     mutant(
@@ -310,7 +316,41 @@ MUTANTS = [
         },
         "silence is bounded",
     ),
+    mutant(
+        "endless drain: after invalid UTF-8, it waits without a timeout for the client to leave",
+        {
+            "except OSError, ValueError:": "except (OSError, ValueError) as error:",
+            IGNORE_ERROR: "connection.settimeout(None if isinstance(error, UnicodeError) else timeout)\n"
+            f"                {DRAIN}",
+        },
+        "a bad client harms only itself",
+    ),
     # The bugs that are hardest to find, in other designs
+    mutant(
+        "shared idle timer: any client's bytes keep all connections open",
+        {
+            "def handle_client(": """\
+LAST_READ = [0.0]
+
+
+def receive(connection, timeout):
+    while True:
+        try:
+            data = connection.recv(77)
+        except TimeoutError:
+            if time.monotonic() - LAST_READ[0] >= timeout:
+                raise
+        else:
+            LAST_READ[0] = time.monotonic()
+            return data
+
+
+def handle_client(""",
+            "lambda: connection.recv(77)": "lambda: receive(connection, timeout)",
+        },
+        "silence is bounded",
+        design="alternative_1",
+    ),
     mutant(
         "limits each piece: it rejects valid frames that arrive together and exceed LIMIT",
         {"if self.missing > LIMIT:": "if self.missing > LIMIT or len(data) > LIMIT + HEADER:"},
@@ -338,6 +378,7 @@ MUTANTS = [
 ]
 
 CORRECT = [
+    mutant("drains: after an error, the server ends its stream and reads until its timeout", {IGNORE_ERROR: DRAIN}),
     mutant(
         "postpones errors: feed returns the valid messages of a piece, and its next call raises the error",
         {

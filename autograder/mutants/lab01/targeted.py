@@ -3,6 +3,7 @@
 from functools import partial
 
 from autograder.mutants import listed, retargeted
+from autograder.mutants.lab01 import IGNORE_ERROR
 
 FORMAT = "one frame a message"
 SPLIT = "split frames"
@@ -23,7 +24,6 @@ FRAME = 'return len(payload).to_bytes(4, "big") + payload'
 BUFFER, RETURN_REPLY = "self.waiting += data", "            return reply\n"
 SERVER_TIMEOUT = "connection.settimeout(timeout)\n    decoder"
 CLIENT_DEADLINE = "SOLUTION\n    deadline = time.monotonic() + timeout"
-IGNORE_ERROR = "pass  # One client's failure must not stop the server."
 SERVE_IN_THREADS = {
     "        with connection:\n": (
         "        import threading\n"

@@ -392,6 +392,7 @@ class BadClient:
         large: Whether the client instead sends a large message, and leaves when the echo begins.
         count: The number of such clients in a row.
         bystander: Whether a well-behaved client is in the middle of a frame all the while.
+        lingers: Whether the client keeps its own end of the connection open while the next client connects.
     """
 
     kind: str
@@ -400,15 +401,16 @@ class BadClient:
     large: bool = False
     count: int = 1
     bystander: bool = False
+    lingers: bool = False
 
 
 def bad_clients(random: Random, size: int) -> Iterator[BadClient]:
     """Yield clients that fail at each point of the protocol."""
     yield BadClient("crashes inside a payload", HELLO[:6].hex(), "closes")
     yield BadClient("ends its stream inside a header", HELLO[:2].hex(), "half-closes")
-    yield BadClient("announces 4 GiB", "ffffffff", "stays")
+    yield BadClient("announces 4 GiB", "ffffffff", "stays", lingers=True)
     yield BadClient("announces one byte more than LIMIT", f"{LIMIT + 1:08x}", "stays")
-    yield BadClient("sends invalid UTF-8", "00000002fffe", "stays")
+    yield BadClient("sends invalid UTF-8", "00000002fffe", "stays", lingers=True)
     yield BadClient("disconnects without reading its echoes", (3 * HELLO).hex(), "closes")
     yield BadClient("crashes during a large echo", "", "resets", large=True)
     yield BadClient("crashes before it sends anything", "", "resets", count=12)
@@ -424,11 +426,15 @@ def bad_clients(random: Random, size: int) -> Iterator[BadClient]:
 
 @dataclass(frozen=True, slots=True)
 class IdleClient:
-    """A client that sends the bytes in `hexadecimal` and then waits, or sends a `large` message and never reads."""
+    """A client that sends the bytes in `hexadecimal` and then waits, or sends a `large` message and never reads.
+
+    If `neighbor` is true, a second client keeps sending messages all the while.
+    """
 
     kind: str
     hexadecimal: str = ""
     large: bool = False
+    neighbor: bool = False
 
 
 SILENT, SLOW = "says nothing", "is slow"
@@ -438,7 +444,7 @@ def idle_clients(_: Random, __: int) -> Iterator[IdleClient]:
     """Yield clients that stop at each point of the protocol, and one that is slow but never stops."""
     yield IdleClient(SILENT)
     yield IdleClient("stops after one message", HELLO.hex())
-    yield IdleClient("stops inside a header", HELLO[:2].hex())
+    yield IdleClient("stops inside a header", HELLO[:2].hex(), neighbor=True)
     yield IdleClient("stops inside a payload", HELLO[:7].hex())
     yield IdleClient(f"sends a message of {LARGE_MESSAGE:,} bytes and does not read the echo", large=True)
     yield IdleClient(SLOW)

@@ -204,6 +204,7 @@ TABLE = {
     ],
     "If a client crashes, announces a length above LIMIT, or sends invalid UTF-8": [
         ("a client that announces LIMIT + 1 bytes", ISOLATION, lambda case: announced_by(case) == LIMIT + 1),
+        ("a bad client that keeps its own end open", ISOLATION, lambda case: case.lingers),
         ("a bystander of a reset", ISOLATION, lambda case: case.bystander and case.leaves == "resets"),
         ("a bystander of an oversized header", ISOLATION, lambda case: case.bystander and announced_by(case) > LIMIT),
         ("a bystander of invalid UTF-8", ISOLATION, lambda case: case.bystander and case.hexadecimal.endswith("01ff")),
@@ -214,6 +215,7 @@ TABLE = {
             (f"a client that stops after {size} bytes", IDLE, lambda case, size=size: len(case.hexadecimal) == 2 * size)
             for size in (7, 9)
         ),
+        ("a silent client beside a busy one", IDLE, lambda case: case.neighbor),
         ("a client that does not read", IDLE, lambda case: case.large),
     ],
 }

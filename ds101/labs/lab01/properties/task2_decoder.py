@@ -369,7 +369,8 @@ MAX_PASSES = 4096  # A measurement decodes the stream at most this many times.
 
 LINEAR_TIME = Requirement(
     "Decoding takes time in proportion to the number of bytes.",
-    "How much does Python copy for `a + b` and for `a[n:]` when the operands are bytes? How does a bytearray differ?",
+    "Which of your lines copy the buffer for each piece or each message? `a + b` copies both operands, and a slice "
+    "copies its bytes, even from a bytearray. Do you slice a payload before all of it has arrived?",
 )
 DECODES_LONG_STREAMS = Requirement(
     "The decoder returns every message of a long stream, whether it has one long frame or many short ones.",
@@ -425,8 +426,7 @@ def cpu_clock_tick() -> float:
     points=1,
     title="work in proportion",
     display_name="linear-time decoding",
-    hint="How much does Python copy for `a + b` and for `a[n:]` when the operands are bytes? How does a bytearray "
-    "differ?",
+    hint=LINEAR_TIME.hint,
     needs=("Decoder",),
     trial=lambda decoder, verbose: IsolatedWorker(time_decoding, decoder, verbose=verbose),
     cases=loads,

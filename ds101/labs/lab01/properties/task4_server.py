@@ -17,10 +17,12 @@ from ds101.labs.lab01.harness import (
     LARGE_MESSAGE,
     SMALL_BUFFER,
     STALL_TIMEOUT,
+    TICK,
     RawClient,
     ample_timeout,
     broken_unless_busy,
     frame,
+    is_readable_within,
     reset_on_close,
     retry_with_longer_timeouts,
     sliced_client,
@@ -46,6 +48,7 @@ from ds101.verdict import Verdict
 # Task 4: `serve` echoes messages, and one client's failure does not affect the others.
 
 STILL_OPEN = f"the connection is still open after {STALL_TIMEOUT:g} s"
+DRAIN_TIMEOUT = STALL_TIMEOUT / 3  # The next client outwaits a server that spends this long on the previous one.
 
 NO_EXCEPTION = Requirement(
     "`serve` does not raise an exception, whatever its clients do.",
@@ -71,8 +74,8 @@ SPARES_OTHER_CLIENTS = Requirement(
 )
 SERVES_NEXT_CLIENT = Requirement(
     "The server serves the next client, whatever the previous one did.",
-    "Is your server still waiting for the previous client, and what would end that wait? Does any state, such as a "
-    "Decoder, carry over to the next connection?",
+    "Is your server still waiting for the previous client in `recv` or in `sendall`, and does a timeout limit each of "
+    "them? Does any state, such as a Decoder, carry over to the next connection?",
 )
 
 
@@ -186,19 +189,33 @@ def fault_isolation(server: Server, case: BadClient) -> CheckResult:
     """If a client crashes or violates the framing protocol, only its own connection is closed, and the server serves
     the next client.
     """
+    result = _check_bad_client(server, case, AMPLE_TIMEOUT)
+    if result.rule is SERVES_NEXT_CLIENT and case.lingers:
+        # A server may end its own stream, and then discard the client's bytes until its timeout expires.
+        return _check_bad_client(server, case, DRAIN_TIMEOUT)
+    return result
+
+
+def _check_bad_client(server: Server, case: BadClient, timeout: float) -> CheckResult:
+    """Check the reaction to a bad client of a server with this timeout."""
     data = frame("x" * LARGE_MESSAGE) if case.large else bytes.fromhex(case.hexadecimal)
     subject = "a client" if case.count == 1 else f"each of {case.count} clients in a row"
     steps = [f"{subject} {case.kind}" + (f": {format_bytes(data)}" if data else "")]
-    with server.started(AMPLE_TIMEOUT) as (process, address), ExitStack() as stack:
+    with server.started(timeout) as (process, address), ExitStack() as stack:
         bystander = stack.enter_context(RawClient(address)) if case.bystander else None
         if bystander:
             bystander.send(HELLO[:6])
             steps.insert(0, "a well-behaved client sends the first part of 'hello'")
         for _ in range(case.count):
-            if symptom := _misbehave(address, case, data):
+            client = stack.enter_context(RawClient(address, SMALL_BUFFER))
+            if symptom := _misbehave(client, case, data):
                 rule = CLOSES_BAD_CONNECTION if symptom == STILL_OPEN else SERVES_NEXT_CLIENT
                 return server_failure(process, f"A client {case.kind}, but {symptom}.", [*steps, symptom], rule)
+            if not case.lingers:
+                client.connection.close()
         steps.append(f"the client {case.leaves} its connection" if case.leaves in ("closes", "resets") else CLOSED)
+        if case.lingers:
+            steps.append(f"the client keeps its own end open, and the server's timeout is {timeout:g} s")
         if bystander:
             time.sleep(0.01)  # This lets a concurrent server notice the bad client first.
             bystander.send(HELLO[6:])
@@ -211,19 +228,18 @@ def fault_isolation(server: Server, case: BadClient) -> CheckResult:
         return check_next_client(process, address, f"After a client that {case.kind}", steps)
 
 
-def _misbehave(address: Address, case: BadClient, data: bytes) -> str:
+def _misbehave(client: RawClient, case: BadClient, data: bytes) -> str:
     """Run one bad client, and return a description of the server's wrong reaction, if any."""
-    with RawClient(address, SMALL_BUFFER) as client:
-        client.send(data)
-        client.receive(1 if case.large else 0)
-        if client.problem:
-            return client.problem
-        if case.leaves == "resets":
-            reset_on_close(client.connection)
-        elif case.leaves == "half-closes":  # To the server, this looks like a crash.
-            with suppress(OSError):
-                client.connection.shutdown(socket.SHUT_WR)
-        return "" if case.leaves in ("closes", "resets") or client.wait_for_close() else STILL_OPEN
+    client.send(data)
+    client.receive(1 if case.large else 0)
+    if client.problem:
+        return client.problem
+    if case.leaves == "resets":
+        reset_on_close(client.connection)
+    elif case.leaves == "half-closes":  # To the server, this looks like a crash.
+        with suppress(OSError):
+            client.connection.shutdown(socket.SHUT_WR)
+    return "" if case.leaves in ("closes", "resets") or client.wait_for_close() else STILL_OPEN
 
 
 # Task 4: `serve` disconnects a client that keeps it waiting, but not one that keeps sending.
@@ -237,7 +253,7 @@ PAUSES = (1.3, 0.6)
 DROPS_SILENT_CLIENT = Requirement(
     "The server closes the connection of a client that sends nothing for `timeout` seconds.",
     "Which of your calls waits for a client's bytes, and which socket's timeout limits that wait? Is it set to "
-    "`timeout`, and what happens when it expires?",
+    "`timeout`, and what happens when it expires, even while another client keeps your server busy?",
 )
 DROPS_BLOCKED_CLIENT = Requirement(
     "The server closes the connection of a client that does not read its echo for `timeout` seconds.",
@@ -280,7 +296,9 @@ def _check_silent_client(server: Server, case: IdleClient, scale: int) -> CheckR
         begin = time.perf_counter()
         with RawClient(address, SMALL_BUFFER) as client:
             client.send(bytes.fromhex(case.hexadecimal))
-            if not client.wait_for_close():
+            if case.neighbor:
+                steps.append(f"another client sends 'hello' every {1000 * TICK:g} ms")
+            if not (_is_closed_beside_neighbor(client, address) if case.neighbor else client.wait_for_close()):
                 return server_failure(
                     process, f"A client {case.kind}, but {STILL_OPEN}.", [*steps, STILL_OPEN], DROPS_SILENT_CLIENT
                 )
@@ -291,10 +309,22 @@ def _check_silent_client(server: Server, case: IdleClient, scale: int) -> CheckR
                 return server_failure(process, headline, steps, KEEPS_ACTIVE_CLIENT)
             if elapsed > MAX_TIMEOUTS * timeout:
                 return inconclusive(headline, steps)
+            if case.neighbor:  # It has left without reading its echoes, which is a test of fault isolation.
+                return holds(steps=steps)
             if case.kind == SILENT:
                 steps.append(f"no other client connects for {1.25 * timeout:g} s")
                 time.sleep(1.25 * timeout)
             return check_next_client(process, address, f"After a client that {case.kind}", steps)
+
+
+def _is_closed_beside_neighbor(client: RawClient, address: Address) -> bool:
+    """Return whether the server closes a client's connection while a second client keeps sending messages."""
+    with RawClient(address) as neighbor:
+        for _ in range(round(STALL_TIMEOUT / TICK)):
+            if client.problem or is_readable_within(client.connection, TICK):
+                return client.wait_for_close()
+            neighbor.send(HELLO)
+    return False
 
 
 def _check_blocked_echo(server: Server, case: IdleClient, timeouts: float, scale: int) -> CheckResult:
