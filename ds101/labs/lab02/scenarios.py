@@ -412,7 +412,8 @@ def repeated_crashes(random: Random, size: int) -> Iterator[Trial]:
                 if random.random() < RETRY_CHANCE:
                     calls.append(TimedCall(call.node, request, TIMEOUT, at=at + 0.5))
         settings = {**dict(trial.settings), "calls": len(calls)}
-        yield with_faults(replace(trial, workload={"c1": calls}, settings=settings), crashes)
+        workload = (("c1", tuple(calls)),)
+        yield with_faults(replace(trial, workload=workload, settings=tuple(sorted(settings.items()))), crashes)
 
 
 def smaller_numbers(trial: Trial) -> Iterator[Trial]:

@@ -73,12 +73,12 @@ WINDOW_STEP = 10  # The number of rounds by which each window follows the previo
 
 def overdue_request(run: Run) -> Event | None:
     """Return the arrival of the first request that a running node left without a reply for `REPLY_ROUNDS`."""
-    patience = REPLY_ROUNDS * period_of(run)
+    timeout = REPLY_ROUNDS * period_of(run)
     waiting: dict[str, Event] = {}  # By the address of the call.
     running_since = dict.fromkeys(run.classes, 0.0)  # This leaves out the nodes that are paused.
     for event in run.trace:
         for arrival in waiting.values():
-            if event.at > max(arrival.at, running_since.get(arrival.node, event.at)) + patience:
+            if event.at > max(arrival.at, running_since.get(arrival.node, event.at)) + timeout:
                 return arrival
         if event.kind == "deliver" and "." in event.src:
             waiting[event.src] = event
@@ -118,9 +118,8 @@ def traffic_windows(run: Run, sends: Sequence[Event]) -> Iterator[TrafficWindow]
     for first_round in range(0, int(run.ended_at / period) + 1, WINDOW_STEP):
         begin = first_round * period
         end = begin + WINDOW_ROUNDS * period
-        since = (
-            begin - WINDOW_ROUNDS * period
-        )  # The messages for a request or after a pause may be sent a little later.
+        # The messages for a request or after a pause may be sent a little later.
+        since = begin - WINDOW_ROUNDS * period
         # A node that resumes replies to all the messages that have been waiting for it.
         paused = sum(pause.ended_at - pause.begin.at for pause in pauses if since <= pause.ended_at <= end)
         recent = sends[bisect_left(times, since) : bisect_left(times, end)]

@@ -98,7 +98,7 @@ def test_push_pull_passes_even_if_one_node_must_reply_three_times_as_often_as_ex
     assert message_complexity.check(trial.run(Popular, watch=False)).verdict is Verdict.HOLDS
 
 
-def test_a_node_that_waits_for_a_peer_after_a_restart_is_told_not_to():
+def test_the_hint_for_a_node_that_waits_for_a_peer_after_a_restart_names_that_cause():
     class Waiting(Tally):
         def start(self):
             super().start()

@@ -61,7 +61,9 @@ def measurable(part: type[Node]) -> type[Node]:
         attributes, storage = attributes_of(self), dict(self.storage)
         parts = {name: value for name, value in _parts(attributes, storage) if not isinstance(value, SCALARS)}
         sizes = {name: _size(value) for name, value in parts.items()}
-        contents = {name: _contents(parts[name]) for name in sizes if sizes[name] >= MIN_DESCRIBED_SIZE}
+        # The text of an owner's items would repeat its members in full, which takes too long.
+        large = [name for name in sizes if sizes[name] >= MIN_DESCRIBED_SIZE and not _members(name, sizes)]
+        contents = {name: _contents(parts[name]) for name in large}
         self.send(sender, Measured(_size((attributes, storage)), sizes, contents))
 
     return type(part.__name__, (part,), {"_measure": measure, "_is_measured": True, "__module__": part.__module__})
@@ -73,11 +75,11 @@ def peak(measurements: Iterable[Measured]) -> Measured:
 
 
 def growth_sentence(early: Measured, late: Measured) -> str:
-    """Return a sentence that names the parts that have grown the most, and a line with the contents of each."""
+    """Name the parts that have grown the most between two measurements, and describe each on a line of its own."""
     before = early.parts or {}
     growth = {name: size - before.get(name, 0) for name, size in (late.parts or {}).items()}
     for owner in list(growth):
-        members = [name for name in growth if name.startswith((f"{owner}.", f"{owner}["))]
+        members = _members(owner, growth)
         # A key or an attribute that is new has no earlier size, so it can seem to grow while its owner does not.
         explains_owner = members and sum(growth[name] for name in members) >= MAIN_SHARE * growth[owner] > 0
         for name in [owner] if explains_owner else members:
@@ -90,6 +92,10 @@ def growth_sentence(early: Measured, late: Measured) -> str:
     lines = [f"It grew most in {join_names(f'`{name}`' for name in named)}."]
     lines += [f"`{name}` has {contents[name]}" for name in named if contents.get(name)]
     return "\n".join(lines)
+
+
+def _members(owner: str, names: Iterable[str]) -> list[str]:
+    return [name for name in names if name.startswith((f"{owner}.", f"{owner}["))]
 
 
 def _contents(value: object) -> str:
