@@ -413,7 +413,7 @@ def repeated_crashes(random: Random, size: int) -> Iterator[Trial]:
                     calls.append(TimedCall(call.node, request, TIMEOUT, at=at + 0.5))
         settings = {**dict(trial.settings), "calls": len(calls)}
         workload = (("c1", tuple(calls)),)
-        yield with_faults(replace(trial, workload=workload, settings=tuple(sorted(settings.items()))), crashes)
+        yield with_faults(replace(trial, workload=workload, settings=tuple(settings.items())), crashes)
 
 
 def smaller_numbers(trial: Trial) -> Iterator[Trial]:
