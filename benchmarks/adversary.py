@@ -28,6 +28,8 @@ LEFT_OUT = {
     "never compacts": "A log that keeps growing changes no reply.",
     "own vote not stored (free-running timer)": "The candidate votes again only if its log has no entry of that term.",
     "store commits old entries": "This is the same change as in 'commits old entries'.",
+    "votes by term": "A table that keeps growing changes no reply.",
+    "waiters by request": "A table that keeps growing changes no reply.",
 }
 
 
