@@ -194,7 +194,7 @@ def counts(example: Example) -> None:
 def reports_total(example: Example) -> None:
     """Report the total.
 
-    Answer `Look` with a `Total` that adds up the entries of all nodes.
+    Answer `Look` with a `Total` that adds up all the entries in this node's own state, without asking a peer.
     """
     _isolate(example)
     _expect_total(example, 0, "n1")

@@ -193,7 +193,7 @@ def _problem_card(card: Card, report: ReportContent, prop: Property) -> Card:
     denial = result.rule.denial if result.rule else result.denial
     if len(card.headline) > MAX_HEADLINE_LENGTH:
         first, *rest = SENTENCE_BREAK.split(card.headline, maxsplit=1)
-        card = replace(card, headline=first, detail=" ".join((*rest, card.detail)))
+        card = replace(card, headline=first, detail="\n".join((*rest, card.detail)).strip())
     if len(card.headline) > max(MAX_HEADLINE_LENGTH, len(result.title)):
         return replace(card, headline=result.title, detail=f"{card.headline} {card.detail}".strip())
     return _with_rule(card, denial) if denial else _with_rule(card, result.first_line, "Required: ")

@@ -60,4 +60,4 @@ def test_the_oldest_values_of_the_part_that_grows_are_shown():
         for number in range(20):
             world.call("n1", Add("attribute", number))
         lines = growth_sentence(early, world.call("n1", Measure())).splitlines()
-    assert lines[1:] == ["`self.learned` has 20 items: 0: 'value 0', 1: 'value 1', …"]
+    assert lines[1:] == ["`self.learned` has 20 items: {0: 'value 0', 1: 'value 1', …}"]

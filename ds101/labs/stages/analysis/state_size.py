@@ -5,12 +5,12 @@
 >>> late = Measured(5_000, sizes, {"self.raft.log": _contents(list(range(500)))})
 >>> print(growth_sentence(early, late))
 It grew most in `self.raft.log`.
-`self.raft.log` has 500 items: 0, 1, …
+`self.raft.log` has 500 items: [0, 1, …]
 """
 
 import re
 from collections import deque
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Any
 
@@ -111,7 +111,8 @@ def _contents(value: object) -> str:
     shown = [plain(truncate(item, MAX_ITEM_LENGTH)) for item in items]
     if len(value) > len(shown):
         shown.append("…")
-    return f"{counted(len(value), 'item')}: {', '.join(shown)}"
+    opening, closing = "[]" if isinstance(value, Sequence) else "{}"
+    return f"{counted(len(value), 'item')}: {opening}{', '.join(shown)}{closing}"
 
 
 def _size(value: object) -> int:
