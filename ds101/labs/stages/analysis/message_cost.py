@@ -22,11 +22,12 @@ def itemized(trace: Trace, sends: Sequence[Event]) -> str:
 
 
 def busiest_handler(trace: Trace, sends: Sequence[Event]) -> Event | None:
-    """Return one event of the type whose handler sent most of these messages."""
+    """Find the handler that sent most of these messages, and return the event at which it sent the most."""
     by_id = {event.id: event for event in trace}
     triggers = [by_id[send.cause] for send in sends if send.cause in by_id]
-    counts = Counter(trigger.type for trigger in triggers)
-    return max(triggers, key=lambda trigger: counts[trigger.type], default=None)
+    per_type = Counter(trigger.type for trigger in triggers)
+    per_event = Counter(trigger.id for trigger in triggers)
+    return max(triggers, key=lambda trigger: (per_type[trigger.type], per_event[trigger.id]), default=None)
 
 
 def _occasion(trigger: Event | None) -> str:
