@@ -43,7 +43,7 @@ class Pinger(Node):
 @pytest.fixture
 def trace_and_sends():
     with Simulation(Pinger, n=4) as world:
-        world.run(seconds=4)
+        world.run(4)
         return world.trace, [event for event in world.trace if event.kind == "send"]
 
 
