@@ -43,7 +43,7 @@ class Pinger(Node):
 @pytest.fixture
 def trace_and_sends():
     with Simulation(Pinger, n=4) as world:
-        world.run(4)
+        world.wait(4)
         return world.trace, [event for event in world.trace if event.kind == "send"]
 
 
