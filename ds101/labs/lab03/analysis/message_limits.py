@@ -8,11 +8,11 @@ from math import inf
 from ds101.checks.result import CheckResult, Requirement
 from ds101.event import Event
 from ds101.labs.lab03.analysis.timeline import Timeline
+from ds101.labs.lab03.scenarios import WINDOW_ROUNDS
 from ds101.labs.stages.analysis.message_cost import busiest_handler, itemized
 from ds101.text import distinguish
 from ds101.trials.faults.fault_timeline import Span
 
-WINDOW_ROUNDS = 20  # The messages are averaged over this many rounds. A fault may also cause messages for this long.
 SPARE_ROUNDS = 2  # A node may send a round's messages at both ends of the time for which it runs in a window.
 HEALTHY_DELAY = 0.1  # rounds
 MAX_PER_PEER, CALM_MESSAGES, MESSAGES_PER_HELPER = 2, 3, 4  # Per node and round.
