@@ -9,7 +9,10 @@ import copy
 import os
 import re
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
@@ -55,7 +58,8 @@ def execute(notebook: NotebookNode, path: Path, root: Path) -> NotebookNode:
     )
     where = path.relative_to(root)
     try:
-        client.execute(env=os.environ | dict.fromkeys(BUILD_VARIABLES, "1"))
+        with _private_sockets(client):
+            client.execute(env=os.environ | dict.fromkeys(BUILD_VARIABLES, "1"))
     except CellExecutionError as failure:
         raise NotebookError(
             f"{where} could not be built: a cell raised an exception.\n\n{ANSI_COLORS.sub('', str(failure))}"
@@ -108,3 +112,19 @@ def _replace_paths(value: object, replacements: list[tuple[str, str]]) -> object
     elif isinstance(value, dict):
         return {key: _replace_paths(item, replacements) for key, item in value.items()}
     return value
+
+
+@contextmanager
+def _private_sockets(client: NotebookClient) -> Iterator[None]:
+    """Connect to the kernel through Unix sockets, except on Windows, which Jupyter supports only over TCP.
+
+    Jupyter chooses TCP ports before the kernel binds them, so another process can take one and make the kernel fail.
+    """
+    if sys.platform == "win32":
+        yield
+        return
+    # A socket's path is limited to about 100 bytes, which the user's own temporary folder may exceed.
+    with TemporaryDirectory(prefix="ds101-", dir="/tmp") as folder:
+        client.config.KernelManager.transport = "ipc"
+        client.config.KernelManager.ip = f"{folder}/kernel"
+        yield

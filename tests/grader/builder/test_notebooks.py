@@ -297,6 +297,16 @@ def test_a_cell_that_fails_stops_the_build(root, code, message):
     assert not notebook.exists()
 
 
+@pytest.mark.extended
+@pytest.mark.notebook
+@pytest.mark.needs("posix")
+def test_the_kernel_of_a_build_needs_no_port_that_another_process_could_take(root):
+    notebook = write_chapter(root, "```{code-cell}\nprint(get_ipython().kernel.parent.transport)\n```\n")
+    list(build(root))
+    (cell,) = (cell for cell in nbformat.read(notebook, as_version=4).cells if cell.cell_type == "code")
+    assert cell.outputs[0].text == "ipc\n"
+
+
 @pytest.fixture(scope="module")
 def outputs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[dict]]:
     """Build one chapter with a cell for each kind of output, and return the outputs by kind."""
